@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Builds, tests and installs the whole project; `make help` lists the targets.
 # Objects go to build/obj, which mirrors the source tree, and programs go to build/.
 # CFLAGS, CPPFLAGS, LDFLAGS, DESTDIR and prefix may be set by the user.

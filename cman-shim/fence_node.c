@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * fence_node: fences or unfences a node with its methods in cluster.conf. See fence_node(8).
  *

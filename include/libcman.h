@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * libcman, version 3: the client library of the cluster manager CMAN, implemented on corosync 3.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The state of the local corosync, as last observed by the adapter in qdiskd/corosync/. The engine
  * passes a snapshot of it to every step of the protocol.

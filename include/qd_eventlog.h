@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The event log on the quorum disk: each node's own account of significant events, from which
  * 'qdisk-tool why' reconstructs an incident. No protocol decision depends on it.

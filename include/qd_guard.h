@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The vote guard keeps two disjoint partitions from both being quorate, whatever the rest of the
  * protocol asks for. The election decides which nodes try to cast the quorum disk vote; the guard

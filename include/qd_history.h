@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The cycle history: a record of what a node observed in each of its most recent cycles. It follows
  * the status block in the node's slot, so that 'qdisk-tool why -v' can show afterwards why the node

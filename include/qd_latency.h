@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * I/O latency statistics: the median, the 99th percentile (p99) and the maximum, both of the last
  * 64 samples and of all samples since the start. Adding a sample needs no allocation and no full

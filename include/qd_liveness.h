@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The liveness message, which a node sends over CPG to the other members of its partition. It lets
  * them distinguish a node that has lost the quorum disk from a node that is dead.

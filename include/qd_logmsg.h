@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Log messages of the protocol and the engine. A message is passed around as an ID with numeric
  * arguments, so that the protocol does no formatting. The daemon logs the messages, and the

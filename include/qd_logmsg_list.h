@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The texts of the protocol's log messages and vote reasons. This file has no include guard: define
  * one of the following macros, and include the file to expand the corresponding list.

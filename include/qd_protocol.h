@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The interface of the quorum disk protocol, which decides how a node reacts to what it observes on
  * the quorum disk and in corosync.

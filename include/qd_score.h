@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Scheduling of heuristics, and calculation of a node's score from their results.
  *

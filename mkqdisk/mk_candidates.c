@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * mkqdisk --candidates: lists the block devices that are large enough for a quorum disk.
  *

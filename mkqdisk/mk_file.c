@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Creates a quorum disk file on an NFS share. */
 #include <errno.h>
 #include <fcntl.h>

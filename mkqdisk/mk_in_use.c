@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Detects whether a device is in use, either by this host or by nodes that write heartbeats to it.
  */

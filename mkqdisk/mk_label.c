@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* mkqdisk -c and -l: checks that a device may be labeled, and asks for confirmation first. */
 #include <stdio.h>
 #include <string.h>

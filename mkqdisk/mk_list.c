@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* mkqdisk -L and -f: list quorum disks. */
 #include <endian.h>
 #include <errno.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * mkqdisk: labels and lists quorum disks. See mkqdisk(8).
  *

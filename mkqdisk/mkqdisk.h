@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Declarations shared by the source files of mkqdisk. */
 #ifndef QD_MKQDISK_MKQDISK_H
 #define QD_MKQDISK_MKQDISK_H

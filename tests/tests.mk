@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Rules that build the test programs, and the targets that run them. The top-level Makefile includes
 # this file and provides the variables and rules used here. Paths are relative to the top directory.
 

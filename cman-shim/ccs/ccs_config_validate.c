@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * ccs_config_validate: validates a cluster.conf with qdiskd's parser. Options, messages and exit
  * codes are those of the CMAN program of the same name.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool kill, votes, expected and debug: simple operations that change the running cluster. */
 #include "cman_tool.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Declarations shared by the source files of cman_tool. Output, spacing and exit codes are those of
  * CMAN's cman_tool, because scripts parse them. They are specified in cman_tool(8).

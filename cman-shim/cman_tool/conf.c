@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool: generates corosync.conf from cluster.conf and the options of `cman_tool join`. */
 #include "conf.h"
 

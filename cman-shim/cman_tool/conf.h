@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * cman_tool: identifies the local node in cluster.conf, and generates corosync.conf from that file.
  */

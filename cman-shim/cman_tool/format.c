@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * cman_tool: output formatting. It matches CMAN's down to the whitespace, because scripts parse it.
  */

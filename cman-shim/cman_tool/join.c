@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool join: generates corosync.conf, starts corosync and qdiskd, and optionally waits. */
 #include "conf.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool leave: undo what join did, in the opposite order. */
 #include "cman_tool.h"
 

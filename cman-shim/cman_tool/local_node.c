@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool: determines which node in cluster.conf is the local machine. */
 #include "conf.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool: CMAN's administration command, reimplemented for corosync 3. See cman_tool(8). */
 #include "cman_tool.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool nodes: queries, sorts and prints the list of nodes. */
 #include "cman_tool.h"
 

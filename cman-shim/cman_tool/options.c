@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool: parses the command line. */
 #include "cman_tool.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool: start and stop corosync and qdiskd on this node. */
 #include "cman_tool.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool status: queries and prints the state of the cluster. */
 #include "cman_tool.h"
 

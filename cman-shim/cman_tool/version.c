@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool version: prints the version or, with -r, reloads the configuration. */
 #include "conf.h"
 

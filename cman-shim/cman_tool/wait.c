@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* cman_tool: waiting for the cluster. */
 #include "cman_tool.h"
 

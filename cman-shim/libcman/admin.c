@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: calls that change the cluster. */
 #include <errno.h>
 #include <limits.h>

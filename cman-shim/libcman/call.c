@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: runs each call to corosync in its own thread, so that it can time out. See private.h. */
 #include <string.h>
 #include <time.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: queries about the cluster as a whole, such as its name, version, votes and quorum. */
 #include <errno.h>
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: cman_dispatch(), which passes queued messages to the application's callbacks. */
 #include <errno.h>
 #include <poll.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: creates, validates and closes handles, and runs calls on them with a timeout. */
 #include <errno.h>
 #include <stdlib.h>

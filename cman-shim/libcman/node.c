@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: queries about individual nodes and the list of nodes. */
 #include <errno.h>
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: builds the table of all nodes that are configured or have been members, from cmap. */
 #include <errno.h>
 #include <stdio.h>

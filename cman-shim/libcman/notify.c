@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: turn corosync's events into messages for cman_dispatch(): notifications and
  * membership changes. */
 #include <errno.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: determines which ports are bound on each node, from the members of the CPG groups. */
 #include <errno.h>
 #include <stdio.h>

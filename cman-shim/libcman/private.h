@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Internal declarations of libcman: handles, their connections to corosync, the cache of corosync's
  * state, and the node table.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: the quorum device functions, implemented with votequorum's qdevice interface. */
 #include <errno.h>
 #include <string.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: the queue of messages that are waiting for cman_dispatch(). */
 #include "queue.h"
 

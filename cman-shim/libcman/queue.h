@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The queue of messages that are waiting for cman_dispatch(). Its eventfd is readable while the
  * queue is not empty. The queue has no locking of its own.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: opens and closes a handle's connections to corosync, and performs the basic queries. */
 #include <errno.h>
 #include <limits.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * libcman: a cache of corosync's state, and the background queries that refresh it. The cache lets
  * calls return while a membership change blocks corosync. See cache_refresh() in private.h.

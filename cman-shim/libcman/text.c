@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* libcman: converts corosync's strings, error codes and states to their CMAN equivalents. */
 #include "text.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Parses the strings in corosync's cmap, and converts corosync's error codes and states to their
  * CMAN equivalents. These functions perform no I/O.

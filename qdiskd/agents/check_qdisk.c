@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * check_qdisk: a monitoring plugin for Icinga, Nagios and compatible systems that reports the
  * health of the quorum disk. See check_qdisk(8).

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Converts qdiskd's status reply to the output line and exit status of check_qdisk(8). */
 #include "check_qdisk_output.h"
 

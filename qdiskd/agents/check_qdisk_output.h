@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The output of check_qdisk(8): one line and an exit status for a monitoring system. */
 #ifndef QD_AGENTS_CHECK_QDISK_OUTPUT_H
 #define QD_AGENTS_CHECK_QDISK_OUTPUT_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Sends fencing-related requests to qdiskd. The replies are produced in qdiskd/daemon/control.c.
  */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Requests to the daemon from the programs that run fence agents themselves.
  *
  * `socket` is the daemon's socket, as for tool_ask(). `node` is a name in corosync.conf or a node

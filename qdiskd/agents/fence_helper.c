@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* qdisk-fence-helper: the helper program that runs fence agents and Pacemaker's tools.
  *
  *	qdisk-fence-helper --task NAME		run a task for qdiskd; see fence/task.h

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Runs a node's fence methods from cluster.conf on behalf of Pacemaker. See fence_local.h. */
 #include "fence_local.h"
 

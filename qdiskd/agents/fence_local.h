@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fence a node from fence_qdisk, for the requests that the daemon cannot carry out.
  *
  * Pacemaker must be able to fence any node. The daemon cannot fence the master of the quorum disk,

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Prints the XML metadata of the fence agent fence_qdisk.
  *

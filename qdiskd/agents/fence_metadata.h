@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The XML metadata of the fence agent fence_qdisk. */
 #ifndef QD_AGENTS_FENCE_METADATA_H
 #define QD_AGENTS_FENCE_METADATA_H

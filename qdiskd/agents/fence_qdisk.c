@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * fence_qdisk: a fence agent that lets Pacemaker share qdiskd's fencing. See fence_qdisk(8).
  *

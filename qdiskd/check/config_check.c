@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Check a configuration for known mistakes, and suggest a remedy for each. The interface is in
  * qdiskd/check/config_check.h. */
 #include "config_check.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The configuration check behind 'qdisk-tool check', and the chart of worst-case timings.
  *

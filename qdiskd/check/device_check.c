@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Check whether a block device is suitable for a quorum disk: its kind, its multipath settings and
  * its I/O scheduler. The interface is in qdiskd/check/config_check.h. */
 #include "config_check.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Evaluate the results of a disk test. The interface is in qdiskd/check/disk_report.h. */
 #include "disk_report.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The report of a disk test, which says whether a block device is suitable as a quorum disk.
  *

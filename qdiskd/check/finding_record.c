@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The records in which helper programs report findings; see check_finding_parse(). */
 #include "config_check.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Draw the chart of worst-case timings. The interface is in qdiskd/check/config_check.h. */
 #include "config_check.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The exit codes that qdisk-tool and the helper programs share. */
 #ifndef QD_CLIENT_EXIT_STATUS_H
 #define QD_CLIENT_EXIT_STATUS_H

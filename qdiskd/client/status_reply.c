@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parses qdiskd's JSON status reply, and adds the problems that only a client can detect. */
 #include "status_reply.h"
 

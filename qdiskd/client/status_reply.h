@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Access to qdiskd's JSON status reply; see qdisk-tool(8), "JSON". A missing value reads as 0, ""
  * or false. All accessors accept a NULL object.

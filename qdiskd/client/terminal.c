@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Terminal output: colors, word wrapping and table cells. */
 #include "terminal.h"
 

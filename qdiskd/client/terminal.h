@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Terminal output that adapts to the terminal's width and uses colors if they are supported. */
 #ifndef QD_CLIENT_TERMINAL_H
 #define QD_CLIENT_TERMINAL_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Text helpers for the tools: safe output to terminals and HTML, and parsing of numbers and times.
  */

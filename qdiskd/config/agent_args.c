@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Read the key=value lines that a fence agent receives. See agent_args.h. */
 #include "agent_args.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Read the arguments of a fence device: a NUL-terminated text of key=value lines, as in struct
  * qd_fence_device. All functions are pure. */
 #ifndef QD_CONFIG_AGENT_ARGS_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Comparison of a fence agent's metadata with its configured parameters; see agent_metadata.h. */
 #include "agent_metadata.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Comparison of a fence agent's metadata with the parameters that cluster.conf passes to it.
  *

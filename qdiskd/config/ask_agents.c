@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Invocation of the program that checks the fence agents' parameters; see config_agents(). */
 #include <errno.h>
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The table of cluster.conf attributes, with the allowed values and the destination of each. It
  * drives the parser, the validation of the reader's reply (validate.c) and the schema (schema.c).

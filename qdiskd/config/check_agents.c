@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * qdisk-check-agents: compare the parameters that a configuration passes to the fence agents with
  * the agents' metadata. qdisk-tool check and fence_node run this program.

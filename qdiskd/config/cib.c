@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Conversion of Pacemaker's CIB to struct qd_config: nodes and their fence devices. See cib.h. */
 #include "cib.h"
 

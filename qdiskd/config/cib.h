@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Reader for Pacemaker's configuration (the CIB), which is accepted in place of a cluster.conf.
  * Private to cib.c and cib_device.c.

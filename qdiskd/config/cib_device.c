@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Evaluation of fence devices and cluster properties in Pacemaker's CIB; see cib.h. */
 #include "cib.h"
 #include "config.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Readers for <cluster> and its <cman>, <totem>, <logging>, <fence_daemon> and <quorumd> elements.
  * They implement the rules that the attribute table cannot express. See qdisk(5).

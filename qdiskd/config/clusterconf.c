@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Reading of a configuration file, and parsing of XML into a tree.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Parser that converts cluster.conf to struct qd_config.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Client side of qdisk-readconf: run the reader and validate its reply. See config.h. */
 
 #include <errno.h>

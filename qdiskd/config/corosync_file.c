@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Reader for the qdisk settings in corosync.conf. It converts them into the same tree as for
  * cluster.conf, so that a setting means the same in both files.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The syntax of one line of corosync.conf. */
 #ifndef QD_CONFIG_COROSYNC_LINE_H
 #define QD_CONFIG_COROSYNC_LINE_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Check of /etc/hosts; see hosts.h. The resolver is not used, because it could wait for DNS. */
 #include "hosts.h"
 

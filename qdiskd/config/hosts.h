@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Detection of node names that /etc/hosts maps to a loopback address. */
 #ifndef QD_CONFIG_HOSTS_H
 #define QD_CONFIG_HOSTS_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Readers for <clusternodes>, the nodes' fence methods, and <fencedevices>.
  *

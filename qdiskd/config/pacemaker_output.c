@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parse the XML output of stonith_admin and crm_mon. See pacemaker_output.h. */
 #include "pacemaker_output.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parse the XML that Pacemaker's command-line tools print. These functions use the XML reader's
  * only tree, so they must not be called while another document is being read. */
 #ifndef QD_CONFIG_PACEMAKER_OUTPUT_H

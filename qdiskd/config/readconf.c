@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * qdisk-readconf: parse a configuration file for qdiskd, in a separate, confined process.
  *

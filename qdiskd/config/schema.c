@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The allowed nesting of cluster.conf elements, and the RELAX NG schema that is derived from it. */
 
 #include <ctype.h>

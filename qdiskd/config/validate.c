@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Validation of a configuration that was received from qdisk-readconf. The reader enforces the
  * limits of attributes.c too, but it is not trusted. These functions have no side effects.

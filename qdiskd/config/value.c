@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Helpers of the configuration parser: errors, notices and tree traversal. */
 
 #include <stdarg.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Requests to corosync's cfg service. The connection is opened only when it is needed, because it
  * would otherwise use memory all the time. */
 #include <corosync/cfg.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The connection to cmap, corosync's configuration database. This file opens and closes it, tracks
  * changes, and provides a one-time read with a deadline for startup.

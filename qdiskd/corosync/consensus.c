@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Shorten corosync's consensus timeout and restore it. qdiskd/protocol/consensus.c decides when.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The CPG group that all qdiskd daemons join. This code runs only in the helper thread. The group
  * carries four kinds of messages:

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Track echoes, which prove that corosync is delivering messages, and votes in flight. See echo.h.
  */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Track whether corosync is delivering messages, and whether a vote may still be in flight. These
  * functions are pure; qdiskd and the simulator share them.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Declarations that are private to this directory. Functions that call corosync may block, and run
  * only in the helper thread or in a child process. All times are CLOCK_BOOTTIME.

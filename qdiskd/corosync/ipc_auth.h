@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Verify that an IPC connection leads to corosync. While corosync is not running, any local user
  * can bind its socket names. That would be dangerous, because corosync's answers determine what

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Encode, decode and track liveness messages. See liveness_msg.h.
  *

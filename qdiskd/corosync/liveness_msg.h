@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Liveness messages, which the daemons exchange over CPG. A message reports whether the sender's
  * quorum disk has failed, and acknowledges that certain nodes without a disk are alive. Its return

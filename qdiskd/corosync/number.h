@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Read a cmap integer of any type, because corosync.conf and corosync-cmapctl use different ones.
  */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Read corosync's runtime configuration from cmap, and sbd's watchdog timeout. See cs.h. */
 #include <corosync/cmap.h>
 #include <corosync/corotypes.h>

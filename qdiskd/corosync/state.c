@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Update the snapshot of corosync's state, and parse cmap keys and sbd's settings. See state.h. */
 #include "state.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The mailbox of the helper thread, and the functions that update its snapshot of corosync's state.
  * The functions are pure, so that test_state.c can test them without corosync.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The helper thread's main loop. It connects and reconnects to corosync, executes the requests in
  * the mailbox, and publishes the snapshot. See cs.h.

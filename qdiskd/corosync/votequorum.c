@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Use votequorum and libquorum to track membership and quorum, and to register and poll the quorum
  * device. This code runs only in the helper thread. cs.h lists the behavior that it relies on.

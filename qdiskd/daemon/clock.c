@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The daemon's clock. It is alone in this file, so that tests can replace it at link time. */
 #include "clock.h"
 

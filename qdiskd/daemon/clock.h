@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The clock on which all of the daemon's decisions are based. */
 #ifndef QD_DAEMON_CLOCK_H
 #define QD_DAEMON_CLOCK_H

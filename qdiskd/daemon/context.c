@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Derive values from the configuration that all modules share. Nothing here performs I/O. */
 #include "context.h"
 

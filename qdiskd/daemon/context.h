@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Values that are derived from the configuration that all modules share. */
 #ifndef QD_DAEMON_CONTEXT_H
 #define QD_DAEMON_CONTEXT_H

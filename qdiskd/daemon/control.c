@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Answer the requests that root's tools send to the control socket.
  *
  * A request is "WORD", "WORD NODE" or "WORD NODE INCARNATION", and a reply is "WORD TEXT". A tool

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Answer the requests that root's tools send to the control socket. */
 #ifndef QD_DAEMON_CONTROL_H
 #define QD_DAEMON_CONTROL_H

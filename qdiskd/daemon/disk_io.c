@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Submit the engine's reads and writes to the quorum disk, report their results, and log errors. */
 #include "disk_io.h"
 

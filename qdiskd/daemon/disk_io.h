@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Submit the engine's reads and writes to the quorum disk, and report their results. */
 #ifndef QD_DAEMON_DISK_IO_H
 #define QD_DAEMON_DISK_IO_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Guard the migration of all nodes to another quorum disk. No node may start on the new disk before
  * the migration, or on the old disk after it. The new disk provides no vote until all nodes have

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The steps of startup that guard the migration of all nodes to another quorum disk. Each step may
  * block, reports its errors with startup_log(), and returns an exit code, which is EXIT_OK if

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Reopen the quorum disk when it appears as another block device. That happens if the disk comes
  * back under another name, or if multipathd builds a map on top of the open path.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reopen the quorum disk when it appears as another block device. */
 #ifndef QD_DAEMON_DISK_REOPEN_H
 #define QD_DAEMON_DISK_REOPEN_H

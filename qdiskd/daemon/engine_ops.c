@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Implement the engine's operations with the daemon's subsystems, open and close those subsystems,
  * and pass changes of corosync's state to the engine.

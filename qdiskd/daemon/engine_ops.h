@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Connect the engine to the daemon's modules, and open and close those modules. */
 #ifndef QD_DAEMON_ENGINE_OPS_H
 #define QD_DAEMON_ENGINE_OPS_H

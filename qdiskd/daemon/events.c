@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Turn the protocol's log messages into events, count them for the status, and report them to the
  * log, the event log on the quorum disk and the hooks in /etc/qdisk/events.d. See qdiskd(8),

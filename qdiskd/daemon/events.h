@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Report events to the log, to the event log on the quorum disk, and to hooks. All functions run in
  * the main thread, and none of them blocks.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The exit codes of qdiskd. The steps of startup return them, too. */
 #ifndef QD_DAEMON_EXIT_STATUS_H
 #define QD_DAEMON_EXIT_STATUS_H

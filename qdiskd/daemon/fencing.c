@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Connect the engine to the code that runs fence agents. This file tracks which incarnation each
  * operation is about, and notices fenced nodes that come back.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Connect the engine to the code that runs fence agents, and track which incarnation each operation
  * is about. The `ctx`, `arg` and `data` of the callbacks are the struct daemon.

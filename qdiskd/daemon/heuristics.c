@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the heuristics when they are due, update the score from their results, and log changes. */
 #include "heuristics.h"
 

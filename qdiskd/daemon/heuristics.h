@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the heuristics, and keep the score in d->score up to date. */
 #ifndef QD_DAEMON_HEURISTICS_H
 #define QD_DAEMON_HEURISTICS_H

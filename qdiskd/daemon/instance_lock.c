@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Allow only one daemon per node, but let a new daemon start while a dead one is stuck in exit.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The lock that allows only one daemon per node. */
 #ifndef QD_DAEMON_INSTANCE_LOCK_H
 #define QD_DAEMON_INSTANCE_LOCK_H

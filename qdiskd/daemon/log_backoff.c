@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Limit the log messages and retries of a failure that persists. See log_backoff.h. */
 #include "log_backoff.h"
 

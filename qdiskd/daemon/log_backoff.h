@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Log a persistent failure less and less often. Otherwise a start that fails every 5 seconds, or a
  * fencing operation that logs about eight lines a minute, could fill the log for days.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Log problems that would otherwise go unnoticed until the next failure: a corosync member that
  * writes no heartbeats, a quorum disk that stays unavailable, and nodes whose settings differ.

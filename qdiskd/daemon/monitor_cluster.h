@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Log lasting problems of the cluster that would go unnoticed until the next failure. */
 #ifndef QD_DAEMON_MONITOR_CLUSTER_H
 #define QD_DAEMON_MONITOR_CLUSTER_H

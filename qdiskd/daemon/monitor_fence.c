@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Test the other nodes' fence devices periodically, so that a broken device is noticed before it is
  * needed. The helper program asks each device for the node's status. For devices that only
  * Pacemaker can use, it reads the result of Pacemaker's own monitor.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Test the other nodes' fence devices periodically. */
 #ifndef QD_DAEMON_MONITOR_FENCE_H
 #define QD_DAEMON_MONITOR_FENCE_H

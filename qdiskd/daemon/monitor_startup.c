@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Check periodically whether qdiskd could start again on this node. A problem that prevents a start
  * could otherwise go unnoticed for weeks, until a power failure.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Check whether the installed program would start on this node, by running it with -n. */
 #ifndef QD_DAEMON_MONITOR_STARTUP_H
 #define QD_DAEMON_MONITOR_STARTUP_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command-line options of qdiskd. main.c parses them, and they never change afterwards. */
 #ifndef QD_DAEMON_OPTIONS_H
 #define QD_DAEMON_OPTIONS_H

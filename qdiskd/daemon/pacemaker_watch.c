@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Follow the settings and the state of the local Pacemaker, without ever waiting for it.
  *
  * The helper program takes a survey (fence/survey.h) as soon as Pacemaker has rewritten its CIB

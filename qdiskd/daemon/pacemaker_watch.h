@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Follow the settings and the state of the local Pacemaker, without ever waiting for it. */
 #ifndef QD_DAEMON_PACEMAKER_WATCH_H
 #define QD_DAEMON_PACEMAKER_WATCH_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Implement qdiskd -t: print the result of validation and the matching corosync.conf. */
 #include "print_config.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The report of qdiskd -t. */
 #ifndef QD_DAEMON_PRINT_CONFIG_H
 #define QD_DAEMON_PRINT_CONFIG_H

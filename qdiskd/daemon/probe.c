@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Start the helpers that probe this node's surroundings, and pass on their results. See probe.h. */
 #include "probe.h"
 

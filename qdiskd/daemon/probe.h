@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
  * protocol/partition.c, and the probes themselves are in fence/probe.c. Nothing here blocks. */
 #ifndef QD_DAEMON_PROBE_H

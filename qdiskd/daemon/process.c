@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Manage the daemon's process: daemonizing, systemd notification, PID file, scheduling, memory. */
 #include "process.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The daemon's process: daemonizing, systemd notification, PID file, scheduling and memory. */
 #ifndef QD_DAEMON_PROCESS_H
 #define QD_DAEMON_PROCESS_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The quorum disk that the daemon uses. startup.c opens it. */
 #ifndef QD_DAEMON_QUORUM_DISK_H
 #define QD_DAEMON_QUORUM_DISK_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Decide whether this process may reset its node, and whether that node is a real machine.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Whether this process may reset its node, and whether that node is a real machine. Each call
  * examines the environment and files in /run and /proc again.

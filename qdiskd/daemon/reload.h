@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Apply configuration changes to the running daemon (reload.c), and manage the restart that a
  * change or an administrator has requested (restart_pending.c). The two files form one state

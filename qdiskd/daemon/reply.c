@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Format the replies to requests on the control socket. */
 #include "reply.h"
 

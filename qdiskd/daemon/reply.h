@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The format of replies on the control socket. */
 #ifndef QD_DAEMON_REPLY_H
 #define QD_DAEMON_REPLY_H

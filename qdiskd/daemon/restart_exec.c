@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Replace this process with a new instance of the installed program. All restarts go through this
  * file. One environment variable passes the reason and the inherited state. A new configuration

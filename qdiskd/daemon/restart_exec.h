@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Replace this process with the installed program, and take over from the previous daemon. */
 #ifndef QD_DAEMON_RESTART_EXEC_H
 #define QD_DAEMON_RESTART_EXEC_H

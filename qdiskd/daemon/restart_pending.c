@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Manage a restart that has been requested but has not happened yet. There is at most one.
  *

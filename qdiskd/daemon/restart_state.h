@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The reason for a restart, and the state that survives it. restart_exec.c passes both on. */
 #ifndef QD_DAEMON_RESTART_STATE_H
 #define QD_DAEMON_RESTART_STATE_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Put the configuration into effect in the parts that all modules share: the tick timer, the
  * engine, the log and the status_file. This file also ends the main loop.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Put the configuration into effect in the parts that all modules share, and end the main loop. */
 #ifndef QD_DAEMON_RUNTIME_H
 #define QD_DAEMON_RUNTIME_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Self-fencing: reset this node, even if its disks hang. */
 #ifndef QD_DAEMON_SELF_FENCE_H
 #define QD_DAEMON_SELF_FENCE_H

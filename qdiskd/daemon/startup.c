@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The first steps of startup: load and validate the configuration, then find, open and check the
  * quorum disk. Nothing in this file writes to the disk. Each error message should name a remedy.

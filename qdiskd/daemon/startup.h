@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The first steps of startup, which load the configuration and open the quorum disk. Each step may
  * block, reports its errors with startup_log(), and returns an exit code, which is EXIT_OK if

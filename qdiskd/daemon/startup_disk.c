@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Startup steps that access the quorum disk: writing its label, and finding out which other nodes
  * use it. A peer that does not advertise its timings affects this node's parameters. A duplicate

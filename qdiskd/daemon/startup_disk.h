@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The steps of startup that write the quorum disk's label or watch its slots. Each step may block,
  * reports its errors with startup_log(), and returns an exit code, which is EXIT_OK if startup may

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Report problems during startup, to the destination that suits how the daemon was started. */
 #include "startup_log.h"
 

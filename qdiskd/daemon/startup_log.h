@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Report problems during startup, when the log may not be open yet. */
 #ifndef QD_DAEMON_STARTUP_LOG_H
 #define QD_DAEMON_STARTUP_LOG_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Collect the status snapshot from the protocol and the daemon's subsystems after each cycle. The
  * constant parts are filled in only at startup and after a change of the configuration or the disk.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Collect the status from the protocol and the daemon's modules into d->snapshot. */
 #ifndef QD_DAEMON_STATUS_SNAPSHOT_H
 #define QD_DAEMON_STATUS_SNAPSHOT_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Serve the public status socket and root's control socket, outside the main loop.
  *
  * Each socket has its own thread, which runs without real-time priority and answers from a copy of

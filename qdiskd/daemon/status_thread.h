@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The two threads that serve the public status socket and root's control socket. The functions here
  * are called from the main thread.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Give this node access to shared storage after it boots, and check that it keeps that access.
  *
  * A storage fence agent cuts a node off until the node is unfenced. As in CMAN, a node runs its

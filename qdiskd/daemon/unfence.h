@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Give this node access to shared storage after it boots, and check that it keeps that access. */
 #ifndef QD_DAEMON_UNFENCE_H
 #define QD_DAEMON_UNFENCE_H

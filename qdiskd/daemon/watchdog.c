@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Operate the hardware watchdog for the engine. The watchdog is armed when the protocol first asks
  * for a pet, which is after this node's first successful write. It is disarmed only at a clean

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Arm, pet and disarm the hardware watchdog. */
 #ifndef QD_DAEMON_WATCHDOG_H
 #define QD_DAEMON_WATCHDOG_H

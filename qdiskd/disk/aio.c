@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Asynchronous reads and writes of the quorum disk through libaio; see aio.h. */
 #include "aio.h"
 

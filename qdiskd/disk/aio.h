@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Asynchronous I/O on the quorum disk. This is the only module that uses libaio.
  *

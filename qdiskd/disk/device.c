@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Synchronous access to the quorum disk's block device or file; see device.h. */
 #include <errno.h>
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Synchronous access to the block device or NFS file that holds a quorum disk.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scanning and probing of block devices for quorum disks; see discover.h. */
 #include <errno.h>
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Child processes that access block devices; see discover_child.h. */
 #include <errno.h>
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Child processes that access block devices, so that a hung device cannot block the parent.
  * Private to this directory.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Lookup of a quorum disk by its label, and messages for discovery errors; see discover.h. */
 #include <errno.h>
 #include <string.h>

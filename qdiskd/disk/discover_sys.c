@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Lookup of device names and identifiers in /dev and /sys; see discover.h and discover_sys.h. */
 #include <dirent.h>
 #include <fts.h>

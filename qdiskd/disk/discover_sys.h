@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Lookup of device names in /dev and /sys. Private to discover*.c. */
 #ifndef QD_DISK_DISCOVER_SYS_H
 #define QD_DISK_DISCOVER_SYS_H

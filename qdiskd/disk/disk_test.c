@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Disk test that reads and writes the quorum disk as qdiskd would; see disk_test.h. */
 #include "disk_test.h"
 

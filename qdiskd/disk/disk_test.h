@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Disk test: repeatedly read all slots and write one, as qdiskd would, and measure the latency.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Descriptions of disk I/O errors in storage terms; see device_error() in device.h. */
 #include <errno.h>
 #include <string.h>

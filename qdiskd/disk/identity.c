@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Storage of the quorum disk's identity, and selection among candidate disks; see identity.h. */
 #include "identity.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Classification of a block device and the devices below it; see kind.h. */
 #include "kind.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Recognize block devices on which the nodes would not see each other's writes.
  *
  * mkqdisk, qdiskd and qdisk-tool all use this one check. See qdisk-storage(7). */

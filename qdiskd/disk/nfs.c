@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Classification of the mount that holds a quorum disk file; see nfs.h. */
 #include "nfs.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Snapshots of all node slots; see node_slots.h. */
 #include "node_slots.h"
 

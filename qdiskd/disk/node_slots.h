@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Snapshots of all node slots, for programs that are not running the heartbeat cycle: mkqdisk, and
  * qdiskd during startup.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Helper process that reopens the quorum disk through a different block device; see reopen_helper.h. */
 #include "reopen_helper.h"
 

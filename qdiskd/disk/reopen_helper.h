@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Helper process that reopens the active quorum disk through a different block device.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The engine's main logic: it runs the cycles, feeds input to the protocol and carries out the
  * resulting actions. It decides when an I/O may start, when an I/O is late, and when an immediate

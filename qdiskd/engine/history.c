@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Record each cycle in this node's cycle history, whose format include/qd_history.h describes. */
 #include <string.h>
 

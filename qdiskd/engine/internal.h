@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Functions that the engine's source files share. This header is private to their directory. */
 #ifndef QD_ENGINE_INTERNAL_H
 #define QD_ENGINE_INTERNAL_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The latency monitor: measure the quorum disk's latency, and warn early if I/O is slow or
  * hangs. */
 #include "internal.h"

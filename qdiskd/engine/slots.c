@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Decode the label and slots that a cycle reads, and encode the blocks that it writes. */
 #include <string.h>
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run one fence agent, and determine from its metadata what it does and how long it may take. */
 #include "session.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Lookup of the secrets that Pacemaker keeps outside the CIB, as set with cibsecret or "crm
  * resource secret". The parameter's value in the CIB is "lrm://", and a file on each node has the

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Test fence devices without fencing, and keep track of those whose success would prove nothing.
  *
  * Most agents report success if the node is already off. A device that reports a running node as

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Take each fencing operation of the daemon through its stages. See fence.h. */
 #include "fence.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fencing operations of the daemon. Nothing in this file blocks.
  *
  * An operation goes through stages until one of them fences the node. Each stage is a task of the

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fence and unfence a node with its configured devices.
  *
  * A method with one device runs that device as configured. A method with several devices runs in

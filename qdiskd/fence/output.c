@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Turn the output of a failed command into one log line that contains no password. */
 #include "session.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Ask Pacemaker about fencing, through stonith_admin and crm_mon.
  *
  * Pacemaker's fencer answers a question about its history at once. It answers a fencing request

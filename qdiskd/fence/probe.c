@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Find out how well this node is placed to run the services after a network failure.
  *
  * The daemon starts these probes when corosync's traffic stalls (daemon/probe.c). Each sends its

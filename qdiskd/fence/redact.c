@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Keep passwords in an agent's arguments out of logs, the status and terminals. */
 #include "session.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the commands of a fencing session and wait for them. See session.h. */
 #include "session.h"
 

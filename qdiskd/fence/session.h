@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fencing in a process that may block: the daemon's helper, fence_node, fence_qdisk and qdisk-tool.
  *
  *	session.c	run one command and wait for it

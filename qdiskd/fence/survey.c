@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Encode and decode the survey of the local Pacemaker. See survey.h. */
 #include "survey.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The survey: what the helper task FENCE_TASK_SURVEY finds out about the local Pacemaker.
  *
  * The daemon needs it to honor Pacemaker's fencing settings, and to predict whether the services

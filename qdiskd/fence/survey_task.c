@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Take the survey of the local Pacemaker, in the helper program. See survey.h.
  *
  * The settings come from crm_mon rather than from the CIB file. The file outlives Pacemaker, and

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Describe a task for the helper program, start the helper, and receive its messages. See task.h.
  *
  * A description consists of lines "KEY VALUE" and ends with the line "end". The lines "node",

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The interface between qdiskd and its helper program, qdisk-fence-helper.
  *
  * Fence agents and Pacemaker's tools may block for minutes, so the daemon runs every task that

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Helpers shared by the encoders and decoders in this directory: conversion of integers, node masks
  * and strings, the envelope that precedes each payload, and the header of the extension record that

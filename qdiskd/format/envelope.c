@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Create and validate the envelope that precedes each payload, and the header of the extension
  * record that follows it. bytes.h documents the interface. */
 #include "bytes.h"

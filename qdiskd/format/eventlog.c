@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Encode and decode the entries of the event log. qdisk-format(5) gives the layout. */
 #include "bytes.h"
 #include "qd_eventlog.h"

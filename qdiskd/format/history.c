@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Encode and decode the cycle history and the test marker. qdisk-format(5) gives the layout. */
 #include "bytes.h"
 #include "qd_history.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Encode and decode the label, and identify a disk by it. qdisk-format(5) gives the layout. */
 #include <string.h>
 

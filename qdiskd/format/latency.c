@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Maintain I/O latency statistics. include/qd_latency.h defines them. */
 #include <assert.h>
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Encode and decode eviction notices, and match them with the slots of their victims.
  * include/qd_format.h documents the interface, and qdisk-format(5) gives the layout.

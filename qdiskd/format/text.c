@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* String helpers: validation and sanitizing of untrusted text, bounded formatting, and descriptions
  * of on-disk values. include/qd_format.h documents the interface. */
 #include <stdarg.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The two cases in which another partition can be quorate without a voting mark.
  *
  * Quorum mismatch. All nodes normally compute the same quorum. They differ while a configuration

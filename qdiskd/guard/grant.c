@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* This node's voting mark and its grant: the rules "announce" and "check" of include/qd_guard.h. */
 #include <string.h>
 

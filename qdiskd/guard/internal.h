@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Functions that the guard's source files share. include/qd_guard.h gives the conventions. */
 #ifndef QD_GUARD_INTERNAL_H
 #define QD_GUARD_INTERNAL_H

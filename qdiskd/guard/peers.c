@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The guard's picture of the other slots: which peers have a voting mark, when a mark expires, and
  * whether all nodes use this disk. */
 #include <string.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The guard's dealings with corosync: the rules "vote", "release" and "expire" of
  * include/qd_guard.h.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Finds the causes of an incident; see cause.h. */
 #include "cause.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Finds the causes of an incident from the names and reason codes of its events, never from their
  * messages. See qdisk-tool(8), "EXPLAINING AN INCIDENT". These functions perform no I/O.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Draws the timeline of the HTML report as SVG, with one horizontal lane per node. */
 #include "chart.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The charts of `qdisk-tool why --html`, as inline SVG. Horizontal positions are percentages of the
  * page width, so that the text keeps its size on a phone and on paper.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Locates the quorum disk and reads its label and slots for qdisk-tool; see disk_reader.h. */
 #include "disk_reader.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reads the label and the slots of a quorum disk into memory. No running daemon is needed. */
 #ifndef QD_INCIDENT_DISK_READER_H
 #define QD_INCIDENT_DISK_READER_H

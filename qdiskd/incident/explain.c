@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Writes the title, the causes and the consequences of an incident; see explain.h. */
 #include "explain.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Describes an incident in prose. These functions perform no I/O. */
 #ifndef QD_INCIDENT_EXPLAIN_H
 #define QD_INCIDENT_EXPLAIN_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Formats a node's status block and cycle history; see history.h. */
 #include "history.h"
 

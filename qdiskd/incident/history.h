@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Displays the cycle history in a node's slot, for `qdisk-tool why NODE --verbose`. */
 #ifndef QD_INCIDENT_HISTORY_H
 #define QD_INCIDENT_HISTORY_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Divides a timeline into incidents; see incident.h. */
 #include "incident.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Groups the events of a timeline into incidents. These functions perform no I/O. */
 #ifndef QD_INCIDENT_INCIDENT_H
 #define QD_INCIDENT_INCIDENT_H

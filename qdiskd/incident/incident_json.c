@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Writes incidents as JSON; see incident_json.h. */
 #include "incident_json.h"
 

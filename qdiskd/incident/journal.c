@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Decodes the field QDISK_RECORD of qdiskd's journal entries; see journal.h. */
 #include "journal.h"
 

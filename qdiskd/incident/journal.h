@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reads the local daemon's events from the systemd journal, while the quorum disk is unavailable. */
 #ifndef QD_INCIDENT_JOURNAL_H
 #define QD_INCIDENT_JOURNAL_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Derives each node's state, and for how long each record proves it; see node_state.h. */
 #include "node_state.h"
 

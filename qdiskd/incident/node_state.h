@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Derives a node's state over time from the node's own records. The text, the JSON and the charts
  * all use this module, so that they agree. It performs no I/O.

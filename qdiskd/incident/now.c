@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Describes the present from the daemon's status; see now.h. */
 #include "now.h"
 

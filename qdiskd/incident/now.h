@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Describes the present state of the cluster. Its only source is the running daemon's status. */
 #ifndef QD_INCIDENT_NOW_H
 #define QD_INCIDENT_NOW_H

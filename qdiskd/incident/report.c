@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Writes the HTML report of `qdisk-tool why --html`. */
 #include "report.h"
 

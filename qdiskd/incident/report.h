@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command `qdisk-tool why --html`: describes the incidents on a self-contained HTML page. */
 #ifndef QD_INCIDENT_REPORT_H
 #define QD_INCIDENT_REPORT_H

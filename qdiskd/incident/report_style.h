@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The style sheet of `qdisk-tool why --html`, with variants for dark mode, phones and printing. */
 #ifndef QD_INCIDENT_REPORT_STYLE_H
 #define QD_INCIDENT_REPORT_STYLE_H

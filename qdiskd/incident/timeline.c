@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Merges the events of all nodes into one timeline, correcting for clock offsets; see timeline.h. */
 #include "timeline.h"
 

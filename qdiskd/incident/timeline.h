@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The timeline: the events of all nodes, read from the event logs and slots of the quorum disk. */
 #ifndef QD_INCIDENT_TIMELINE_H
 #define QD_INCIDENT_TIMELINE_H

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Builds Debian and RPM packages from the working tree, in build/. Included by the top Makefile.
 
 # $(call tree_copy,DIR): copy the source tree to DIR, so that the package is built in a clean tree.

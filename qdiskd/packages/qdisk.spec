@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # `make rpm` builds this on Debian. The resulting packages have never been tested on RHEL.
 Name:           qdisk
 Version:        @VERSION@

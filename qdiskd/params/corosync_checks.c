@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Derive and validate the parameters that come from corosync: the nodes, the totem timeouts, the
  * votes and the quorum device's settings. If corosync is running, its values apply, and any

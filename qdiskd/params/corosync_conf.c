@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Generate corosync.conf from cluster.conf. The sections have a fixed order, with quorum last. */
 #include "corosync_conf.h"
 

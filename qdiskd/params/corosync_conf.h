@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Translate a parsed cluster.conf into the text of corosync.conf. This module performs no I/O.
  *

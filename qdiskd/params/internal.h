@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Internal interface of parameter validation: the steps of qd_params_resolve() and their helpers. */
 #ifndef QD_PARAMS_INTERNAL_H
 #define QD_PARAMS_INTERNAL_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Derive the effective parameters from the configuration and from corosync's values, and check the
  * timing constraints between them. See qdisk-protocol(7), "Timeouts".

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Shorten corosync's consensus timeout while the only peer is silent, so that a dead node is not
  * waited for.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Coordinated restart. Settings that cannot be reloaded are changed on all nodes together: each
  * daemon shuts down cleanly and starts with the new values. This file determines which nodes
  * have yet to request the restart, and when this node can stop without a loss of quorum. See

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Election of the master: bids, acks, conflicts between masters, and handover at shutdown.
  *
  * If no live master is seen, the running node with the lowest ID in a partition writes a bid to

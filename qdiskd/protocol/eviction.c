@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Eviction. The master publishes an eviction notice for a dead node in its own slot, and can ask
  * corosync to kill the node. The victim self-fences if it reads the notice. Fencing follows in
  * qdiskd/protocol/fence.c.

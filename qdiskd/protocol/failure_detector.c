@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The failure detector: decides when a peer is dead and may be evicted and fenced.
  *
  * A peer whose heartbeats time out only loses its vote and the master role, because it may

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fencing decisions: which peers this node may fence, when it retries, and what a result means.
  *
  * The daemon runs the fence agents on QD_ACT_FENCE and reports the result. Poison-pill fencing

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Decisions about fencing requests from outside the daemon: whether another node will fence the
  * target, whether a reboot has made fencing unnecessary, and which nodes an administrator may have

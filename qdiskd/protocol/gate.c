@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The connection between the protocol and the vote guard (include/qd_guard.h).
  *
  * Each step has three parts. The guard first observes the input. The rules of the protocol then

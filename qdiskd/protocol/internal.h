@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Internal interface between the protocol's source files.
  *
  * Conventions for all functions: `s` is the protocol state, `in` is the input of the current

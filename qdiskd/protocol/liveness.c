@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Local liveness. Reports this node's disk state to its peers, acknowledges the liveness of
  * peers that have lost the disk, tracks how long this node is safe from eviction, and decides
  * when to pet the watchdog and when to self-fence.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Formats the protocol's log messages, and provides the texts for its enumerations. The messages
  * are listed in include/qd_logmsg_list.h. */
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Suspension of fencing, by an administrator's maintenance window or by Pacemaker's settings.
  *
  * While fencing is suspended, this node neither evicts nor fences a node on its own initiative, and

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Outage mode (without_disk): keeps the cluster quorate while no node can reach the quorum disk.
  *
  * The cluster then behaves as it would without a quorum disk. A partition with more than half of

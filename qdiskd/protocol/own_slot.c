@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* This node's own slot. Checks the slot before every write, to detect evictions, stale reads and
  * duplicate node IDs, and builds the status block that is written to it. See qdisk-protocol(7),
  * "Local slot". */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Choose the partition that keeps quorum when the network fails.
  *
  * When corosync's traffic stalls while all nodes keep writing heartbeats, each node probes its

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Peer tracking. Derives each peer's state from its slot: new heartbeats, missed updates, new
  * incarnations and evictions, and whether the peer is up or has timed out.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Advertised timings and enforced timeouts.
  *
  * Each node advertises its timings in its block, and peers apply only those timings to it, so

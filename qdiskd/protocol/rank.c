@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Node ranking and startup: decides whether this node runs or steps down.
  *
  * An insufficient score is relative. A node steps down only in favor of a higher-ranked running

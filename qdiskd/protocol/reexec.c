@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Re-exec: replaces the running program without a shutdown. Corosync keeps counting the vote
  * that the old program cast, and the new program holds that vote while it starts. See
  * qdisk-protocol(7), "Re-exec". */

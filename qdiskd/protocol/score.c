@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Schedules the heuristics and turns their results into a score. The daemon runs the programs;
  * this file performs no I/O. See qdisk-protocol(7), "Heuristics". */
 #include "internal.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Clean shutdown. The daemon withdraws the vote, unregisters the quorum device and only then
  * writes its shutdown record, on which a successor may take over immediately. See
  * qdisk-protocol(7), "Shutdown". */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Detects a split quorum disk: an array whose halves have separated, or a path that leads to a
  * copy. Each side would declare the other dead, and after a network failure both would be
  * quorate.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Ends a stale view: one that corosync still reports as quorate although its members have formed a
  * membership without this node.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The entry point of the protocol's rules, qd_step_decide(). This file fixes the order in which the other modules
  * run, starts new incarnations and enforces the timeouts on this node's own heartbeat.
  *

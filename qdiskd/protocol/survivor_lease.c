@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The sole-survivor lease.
  *
  * A node normally withdraws its vote when it cannot write heartbeats, because a peer may be

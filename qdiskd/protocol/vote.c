@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The protocol's wishes for the quorum disk vote.
  *
  * In each step, this node does one of the following:

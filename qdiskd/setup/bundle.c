@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * qdisk-bundle: passes a join bundle, a few small files, to the other nodes through the quorum
  * disk. It is run by qdisk-setup.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Adds a node to cluster.conf; see cluster_file.h.
  *

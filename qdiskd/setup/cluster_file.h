@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Adds a node to an existing cluster.conf, and keeps every other byte of the file. */
 #ifndef QD_SETUP_CLUSTER_FILE_H
 #define QD_SETUP_CLUSTER_FILE_H

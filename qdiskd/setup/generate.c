@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Generates the configuration of a new cluster; see generate.h. */
 #include "generate.h"
 

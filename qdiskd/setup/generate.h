@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Generates the configuration of a new cluster from the administrator's answers: cluster.conf,
  * corosync.conf, and the fence devices for Pacemaker's CIB.

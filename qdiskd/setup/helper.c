@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* qdisk-setup-helper: the steps of qdisk-setup and qdisk-add that need a parser or a library.
  *
  *	get FILE KEY		print a value of corosync.conf

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Read and edit corosync.conf; see quorum_file.h. */
 #include "quorum_file.h"
 

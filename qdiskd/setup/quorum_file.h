@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Read and edit corosync.conf, and keep every byte of the file that is not to be changed.
  *
  * A key is named as in corosync's cmap, such as "quorum.device.votes". Each function reads `in`

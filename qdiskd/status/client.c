@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The client side of the status and control sockets. See client.h. */
 #include "client.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Send one request to this node's daemon and receive one reply. The tools use these functions. */
 #ifndef QD_STATUS_CLIENT_H
 #define QD_STATUS_CLIENT_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Format the status_file as CMAN's qdiskd did, and write it from a child process. See server.h. */
 #include "server.h"
 #include "writer.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Assess the cluster's health as this node sees it: the current problems, and the effect of the
  * next failure. The daemon includes the result in its status, so that qdisk-tool, check_qdisk and

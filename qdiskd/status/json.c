@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A small JSON writer, and the status snapshot as JSON. See qdisk-tool(8), "JSON". */
 #include "writer.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Remove possible secrets from the status before an unprivileged user sees it; see server.h. */
 #include "server.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Choose the remedy that fits the cause of a problem. See remedy.h. */
 #include "remedy.h"
 

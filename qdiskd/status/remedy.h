@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Choose the remedy for those problems in the status that can have several causes. All functions
  * are pure.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The server side of the status and control sockets. See server.h. */
 #include "server.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The daemon's status: a snapshot, a socket that serves it as JSON, and CMAN's status_file.
  *

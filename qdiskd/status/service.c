@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Decide whether the services would run after a failure. See service.h. */
 #include "service.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Build a text in a fixed buffer, for the status_file and for the JSON of the daemon and the tools.
  * All inputs have a bounded size, so running out of space is a bug and fails an assertion.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Child processes that are tracked through a pidfd; see child.h. */
 #include "child.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Child processes for work that may hang or that handles untrusted data. */
 #ifndef QD_SYSTEM_CHILD_H
 #define QD_SYSTEM_CHILD_H

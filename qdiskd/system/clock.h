@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The clock with which qdiskd and its tools measure time: CLOCK_BOOTTIME. It cannot be set, and it
  * keeps running while the machine is suspended.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run a program with a pipe to it; see command_output.h. */
 #include "command_output.h"
 

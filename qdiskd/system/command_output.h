@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Run a program without a shell, and read its output or write its input. These functions block, so
  * they are meant for the tools. */
 #ifndef QD_SYSTEM_COMMAND_OUTPUT_H

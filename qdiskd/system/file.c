@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reading and atomic replacement of small files; see file.h. */
 #include "file.h"
 

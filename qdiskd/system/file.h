@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reading and atomic replacement of small files. */
 #ifndef QD_SYSTEM_FILE_H
 #define QD_SYSTEM_FILE_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Detection of virtual machines; see host.h. */
 #include "host.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Detection of virtual machines. */
 #ifndef QD_SYSTEM_HOST_H
 #define QD_SYSTEM_HOST_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The location of the helper programs; see libexec.h. */
 #include "libexec.h"
 

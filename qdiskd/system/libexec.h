@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Finds the helper programs, which are installed in /usr/libexec/qdisk. */
 #ifndef QD_SYSTEM_LIBEXEC_H
 #define QD_SYSTEM_LIBEXEC_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Delivery of log messages to each destination ("sink") and to libqb's blackbox; see log.h. */
 #include "log.h"
 #include "child.h"

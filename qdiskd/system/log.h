@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Logging to syslog, a log file, stderr and libqb's blackbox.
  *

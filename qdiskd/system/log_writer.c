@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The child that writes the log file; see log_writer.h. */
 #include "log_writer.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The child process that writes the log file, so that a hung file system blocks the child and not
  * the daemon. Private to log.c.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The daemon's epoll-based main loop; see loop.h. */
 #include "loop.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The daemon's main loop: wait until descriptors are readable and call their handlers.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Carrier and the default gateway. See network.h. */
 #include "network.h"
 

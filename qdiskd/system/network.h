@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Read the state of the local network from the kernel. These functions send nothing. */
 #ifndef QD_SYSTEM_NETWORK_H
 #define QD_SYSTEM_NETWORK_H

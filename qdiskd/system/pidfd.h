@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Wrappers for the pidfd system calls. glibc provides them in <sys/pidfd.h> only since 2.36, which
  * is newer than the versions in RHEL 9 and Ubuntu 22.04.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Dropping of capabilities; see privileges.h. Raw system calls avoid a dependency on libcap. */
 #include "privileges.h"
 

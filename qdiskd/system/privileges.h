@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Dropping of capabilities. qdiskd(8), "PRIVILEGES", lists those that are kept, with the reasons.
  */

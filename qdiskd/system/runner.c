@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tracking of running commands: deadlines, output and exit statuses. See runner.h. */
 #include "file.h"
 #include "pidfd.h"

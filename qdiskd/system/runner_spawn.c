@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Spawning of commands in a clean process environment. See runner_spawn.h. */
 #include "runner_spawn.h"
 #include "file.h"

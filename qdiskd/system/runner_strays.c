@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Cleanup of stray processes that commands leave behind. See runner.h. */
 #include "runner_spawn.h"
 #include "file.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Thread creation; see thread.h. */
 #include "thread.h"
 

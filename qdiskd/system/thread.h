@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Thread creation for the daemon and for libcman. */
 #ifndef QD_SYSTEM_THREAD_H
 #define QD_SYSTEM_THREAD_H

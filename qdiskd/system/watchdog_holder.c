@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Identification of the process that has a watchdog open, for error messages; see watchdog.h. */
 #include <glob.h>
 #include <stdio.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Detects settings of this host that interfere with fencing even though the fence agent responds.
  * See qdisk-setup(7), "Common fencing problems".

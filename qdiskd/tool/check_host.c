@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Inspects this host for `qdisk-tool check`: the quorum disk and its storage paths, Pacemaker's
  * configuration, and the order in which systemd stops services.

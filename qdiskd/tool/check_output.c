@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Prints the result of `qdisk-tool check` as text or as JSON. */
 #include "cmd_check.h"
 

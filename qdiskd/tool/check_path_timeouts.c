@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Reads from sysfs the SCSI, iSCSI, Fibre Channel and NVMe timeouts that apply when a storage path
  * fails.

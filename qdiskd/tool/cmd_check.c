@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The command `qdisk-tool check`. Collects the configuration, corosync's runtime configuration and
  * the state of this host, has them validated, and prints the findings.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command `qdisk-tool check`: inspects this node and reports configuration mistakes. */
 #ifndef QD_TOOL_CMD_CHECK_H
 #define QD_TOOL_CMD_CHECK_H

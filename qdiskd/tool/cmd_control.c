@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The commands of qdisk-tool that send control requests to qdiskd: reload, reexec, maintenance
  * and fence-ack.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command `qdisk-tool metrics`: converts qdiskd's status reply to Prometheus metrics. */
 #include "cmd_metrics.h"
 

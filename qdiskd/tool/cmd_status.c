@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Formats qdiskd's status reply for `qdisk-tool status`. */
 #include "cmd_status.h"
 

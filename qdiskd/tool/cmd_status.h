@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The output of `qdisk-tool status`. */
 #ifndef QD_TOOL_CMD_STATUS_H
 #define QD_TOOL_CMD_STATUS_H

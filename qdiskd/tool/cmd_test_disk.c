@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The command `qdisk-tool test-disk`. Inspects a block device, runs the disk test on it, collects the
  * measurements and has them evaluated.

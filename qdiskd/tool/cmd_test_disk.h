@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command `qdisk-tool test-disk`: determines whether a device is suitable as a quorum disk. */
 #ifndef QD_TOOL_CMD_TEST_DISK_H
 #define QD_TOOL_CMD_TEST_DISK_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Implements `qdisk-tool why`: selects the quorum disk and the form of output; see cmd_why.h. */
 #include "cmd_why.h"
 

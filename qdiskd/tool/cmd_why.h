@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command `qdisk-tool why`, which explains past failures from the quorum disk's contents. */
 #ifndef QD_TOOL_CMD_WHY_H
 #define QD_TOOL_CMD_WHY_H

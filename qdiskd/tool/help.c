@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The texts that qdisk-tool prints for --help. See qdisk-tool(8). */
 #include "help.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The texts that qdisk-tool prints for --help. */
 #ifndef QD_TOOL_HELP_H
 #define QD_TOOL_HELP_H

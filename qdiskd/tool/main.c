@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * qdisk-tool, the administration tool: main(), the table of commands, and the polling loop of
  * `qdisk-tool status`. See qdisk-tool(8).

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parses the command line of qdisk-tool. See qdisk-tool(8). */
 #include "options.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The command line of qdisk-tool, and the commands that send control requests to qdiskd. */
 #ifndef QD_TOOL_OPTIONS_H
 #define QD_TOOL_OPTIONS_H

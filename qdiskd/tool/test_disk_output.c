@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Prints the progress and the results of `qdisk-tool test-disk`, as text or as JSON. */
 #include <inttypes.h>
 

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cycle.sh: measure qdiskd's resource use in steady state, and its reaction times. `make
 # bench-cycle` runs it.
 #

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Runs the user-space part of a cycle for an instruction counter: the production engine, protocol
  * and codec, on a quorum disk in memory and without system calls.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Measures the CPU time of a cycle's I/O and wake-ups alone. CPU time varies with the machine and
  * its load, so this is the baseline against which the daemon's CPU time is compared.

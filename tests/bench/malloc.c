@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* An LD_PRELOAD library that counts a process's heap allocations.
  *
  *	BENCH_MALLOC_FILE=/dev/shm/count LD_PRELOAD=bench_malloc.so PROGRAM...

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2317	# bench.sh uses these variables and functions
 # peers.inc: the solutions that bench.sh compares. Each peer_NAME function sets up two nodes with

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # report.sh: turn the results of bench.sh into a report with plots.
 #
 #	report.sh CELLS DIRECTORY	read CELLS; write report.md and its plots to DIRECTORY

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Counts the user-space instructions of all threads of a running process by single-stepping it.
  * This needs no performance counters, which virtual machines often lack, but it slows the process

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* An LD_PRELOAD library that measures how late qdiskd's ticks are, and how long its cycles take.
  *
  *	BENCH_TICKS_FILE=/dev/shm/ticks LD_PRELOAD=bench_ticks.so qdiskd ...

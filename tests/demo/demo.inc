@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # demo.inc: output helpers for the demos, and an error handler that reports where a demo failed.
 # Source it after entering the rig.

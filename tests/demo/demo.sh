@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # demo.sh: a narrated live demonstration of the quorum disk, with three corosync nodes and one
 # shared disk on this machine. `make demo` runs it. The exit status is 0 only if every check passes.
 # All times come from the samplers, which record when each node's own corosync reported a change.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # report.sh FOLDER FAULT [SECONDS [NODES]]: inject one fault into a real cluster, and save the
 # output of `qdisk-tool why --html` and `--since` in FOLDER, to test whether a reader can
 # diagnose it.
@@ -16,7 +17,7 @@
 # shellcheck source=tests/lib/rig/faults.sh
 . "$(dirname "$0")/../lib/rig/faults.sh"
 export RIG_LIMIT=${RIG_LIMIT:-300}
-[ $# -ge 2 ] || { sed -n '2,13s/^# \?//p' "$0"; exit 2; }
+[ $# -ge 2 ] || { sed -n '3,14s/^# \?//p' "$0"; exit 2; }
 cluster_enter "$@"
 
 folder=$1 fault=$2 lasts=${3:-20} nodes=${4:-3}

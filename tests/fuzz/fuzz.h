@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Helpers that the fuzz targets share. Each target is one file, fuzz_NAME.c, that defines
  * libFuzzer's entry point. It decodes the input, passes it to the code under test, and uses MUST()

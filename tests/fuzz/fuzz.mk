@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Rules that build and run the fuzz targets; included by the Makefile. tests/fuzz/README lists the
 # external input that each target covers.
 

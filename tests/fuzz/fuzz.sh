@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Run the fuzz targets. Used by `make fuzz`, `make fuzz-corpus` and smoke.sh.
 #
 #   tests/fuzz/fuzz.sh run SECONDS TARGET...

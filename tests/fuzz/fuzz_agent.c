@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the output of a failing fence agent, heuristic or stonith_admin, which may be any bytes in
  * chunks of any size. The log message that quotes this output must be a single line and must not

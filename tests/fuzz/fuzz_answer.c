@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes fence_qdisk and "qdisk-tool fence-ack" with arbitrary replies from the status socket,
  * whose server might not be qdiskd, and with arbitrary parameters on stdin, as from Pacemaker or

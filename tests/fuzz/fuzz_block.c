@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the decoder for status blocks. A block that is accepted must belong to the slot's node,
  * must have all fields in range, and must encode to the same bytes again.

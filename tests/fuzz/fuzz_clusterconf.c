@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the configuration parser with cluster.conf, a CIB or corosync.conf. qdiskd's own
  * validation must accept whatever the parser accepts, and resolving the parameters must yield

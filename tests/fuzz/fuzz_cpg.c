@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the daemons' CPG group, to which any root process on any node can send. Messages from such
  * an intruder must affect neither a daemon's echoes, which confirm its votes, nor its knowledge of

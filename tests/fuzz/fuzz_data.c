@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes libcman's data messages and ports, which use CPG groups that processes on any node can
  * join and send to. The application must receive a message, with its original payload, sender and

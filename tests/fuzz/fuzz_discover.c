@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes device discovery with arbitrary contents of /proc/partitions and an arbitrary
  * device-mapper name. The list of candidates must not overflow, and each path must be under /dev.

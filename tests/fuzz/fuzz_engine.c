@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the engine and the protocol together, with arbitrary bytes in any slot, delayed and failed
  * I/O in any order, and arbitrary corosync states. In all cases the engine must act only on nodes

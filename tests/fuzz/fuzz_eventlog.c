@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the event logs of two nodes, which any machine with access to the quorum disk can
  * overwrite. qdisk-tool must merge them into an ordered timeline, and both its text output and its

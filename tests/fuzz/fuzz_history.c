@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the cycle history in a node's slot, which any machine with access to the quorum disk can
  * overwrite. It must be safe to decode, to inherit, and to display with qdisk-tool.

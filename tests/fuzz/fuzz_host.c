@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the code with which "qdisk-tool check", mkqdisk and qdiskd inspect the local machine,
  * using arbitrary text for the files in /sys and /proc and for the output of qdisk-check-paths.

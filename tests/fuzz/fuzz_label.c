@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fuzzes the label decoder. A label that is accepted must be valid and encode to the same bytes. */
 #include "fuzz.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the liveness messages, which the daemons exchange in a CPG group to which any root process
  * on any node can send. Three daemons send valid messages. An intruder, usually node 4, sends both

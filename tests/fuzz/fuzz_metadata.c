@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the parser for fence agent metadata and the check of an agent's arguments against it. All
  * names must be terminated and within their buffers. A finding must name either a given argument or

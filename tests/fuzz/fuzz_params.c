@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* See fuzz_params.h. */
 #include "fuzz_params.h"
 

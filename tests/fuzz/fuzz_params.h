@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A check that the configuration fuzz targets share: resolving the parameters must yield either
  * values that satisfy the timing constraints, or well-formed findings that explain the errors.

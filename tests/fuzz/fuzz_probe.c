@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the reply of the child process that probes a block device. The child runs libblkid on
  * untrusted data, so a malicious device could compromise it and make it send anything. Whatever the

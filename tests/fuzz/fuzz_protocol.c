@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the protocol's state machine. Two instances receive the same events and the same arbitrary
  * decoded blocks, but only `with_foreign` also sees blocks in the slots of nodes that are not in

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the consumers of a status reply (qdisk-tool's status and metrics, and check_qdisk),
  * because the server at the socket might not be qdiskd. They must display the reply or report it as

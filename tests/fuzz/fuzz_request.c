@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the control requests on the status socket, with arbitrary text from root or another user
  * and in various protocol states. An unknown request must get no reply and have no effect. Only

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the code that reads corosync's runtime configuration from cmap, which corosync.conf can
  * fill with anything. The result must be either values in range or an error with a message.

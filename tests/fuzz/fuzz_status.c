@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the status server with arbitrary requests and arbitrary bytes in the snapshot's names. A
  * request must get one reply in one packet, which is a JSON object in valid UTF-8. qdisk-tool must

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fuzzes the small string parsers: cmap keys, sbd's settings, addresses and label matching. */
 #include "fuzz.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fuzzes the reply of qdisk-readconf. A malicious cluster.conf could compromise that helper and
  * make it send any struct qd_config. Whatever qdiskd accepts must be safe to use without further

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Fuzzing smoke test. Each target replays its stored inputs and then fuzzes briefly; the result is
 # one TAP line per target. Two targets run at a time, so that all fuzzing takes about FUZZ_SECONDS
 # (default 60), plus the time to replay the stored inputs.

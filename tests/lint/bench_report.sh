@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # bench_report.sh: check that qdisk-overview(7) contains the first table of the benchmark report,
 # and that README contains its plot. Prints TAP.
 set -u

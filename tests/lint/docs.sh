@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # docs.sh: check that the manual pages, README, help texts, unit file and Makefile agree with the
 # code. Prints TAP.
 #

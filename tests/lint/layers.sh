@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Check that the source directories form layers. Prints TAP.
 #
 # A file may include headers only from its own directory and from those that come earlier in the

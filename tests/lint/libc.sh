@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # libc.sh: check that no program needs a glibc newer than 2.34, so that programs built here also run
 # on RHEL 9 and Ubuntu 22.04. Prints TAP.
 #

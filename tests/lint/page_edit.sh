@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # page_edit.sh: check that page.inc applies the excerpts in manual pages as it documents. Prints TAP.
 set -u

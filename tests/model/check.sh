@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # check.sh: check the formal models with Spin. Prints TAP. Needs spin and a C compiler, but not root.
 #
 #   tests/model/check.sh [CONFIGURATION...]            check these (default: all but the largest)

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The concrete forms of the model's inputs. This file is a part of lockstep.c.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The specification of the vote guard (include/qd_guard.h), and of the world around it. Spin proves
  * no-split-brain for it: two views without a common corosync process are never both quorate.
  *

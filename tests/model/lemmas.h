@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Lemmas about the events that guard.pml leaves out. This file is a part of lockstep.c.
  *

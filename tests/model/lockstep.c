@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Run the guard's C code in lock step with its specification, guard.pml.
  *

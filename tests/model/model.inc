@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # model.inc: build and run Spin's verifiers. Sourced by check.sh and mutants.sh, in the top directory.
 

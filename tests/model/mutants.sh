@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # mutants.sh: show that the model and the guard's code are tied together, because a change to either
 # one fails the lock-step run. Prints TAP. Needs spin and a C compiler, but not root.
 #

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Outage mode (qdiskd/protocol/outage.c), the second source of grants. Spin proves no-split-brain
  * for two or three nodes with one vote each. Each node loses and regains the disk at any time. The
  * guard is reduced to what guard.pml proves: no cast by the disk beside a conflicting mark.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tasks: the changes that an administrator makes to a running cluster, as described in
  * qdisk-admin(7). A task reaches the nodes one by one in any order, and reaches some only when
  * the faults are healed. The parameters are derived by the production code, and each daemon decides

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The adversary: a protocol that misbehaves, so that only the vote guard prevents split brain.
  *
  * The real rules run first. The adversary then falsifies their actions before the guard sees them.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The property no-false-fencing: a node is not fenced, evicted or reset if it has shown that it is
  * alive within the last eviction_timeout. qdisk-safety(7) defines the property and its
  * exemptions. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The property bounded-view-overlap: a node does not keep reporting a quorate view while a member
  * of that view is quorate without it. qdisk-safety(7) defines the property and its exemptions. */
 #include "sim.h"

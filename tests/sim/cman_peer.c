@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A model of a node that runs CMAN's qdiskd, as seen on the disk and by corosync. That daemon:
  *   - writes 80 bytes of payload followed by leftover memory, here part of another block;
  *   - uses a time in seconds as its incarnation, and the wall clock as its heartbeat;

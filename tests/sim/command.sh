@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests the simulator's command line: a seed gives the same run in every process, a printed command
 # reproduces its violation, and parallel workers give the same results as one. The output is TAP.
 #

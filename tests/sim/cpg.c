@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A model of corosync's CPG service, and of how the daemon's corosync thread uses it for liveness
  * messages. It follows qdiskd/corosync/cpg.c and qdiskd/corosync/thread.c, and uses the production
  * code in qdiskd/corosync/liveness_msg.c.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A model of the daemon's corosync thread (qdiskd/corosync/thread.c). The thread takes requests
  * from a mailbox that holds one vote, keeps a snapshot of corosync's state, and wakes the engine
  * when something relevant has changed. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The environment for the daemon code that applies a new configuration, restarts the daemon and
  * migrates to another disk. The simulator runs qdiskd/daemon/reload.c, qdiskd/daemon/restart_pending.c,
  * qdiskd/daemon/restart_exec.c and qdiskd/daemon/disk_migration.c unchanged. This file provides stubs for what

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reads and writes of the simulated quorum disk.
  *
  * Each sector is linearizable. A read sees each slot as it was at some instant between the start

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The simulated quorum disk and the writes that are in flight to it. A write "lands" when it
  * changes the disk, which can be before or after its completion is reported to the daemon. */
 #ifndef TEST_SIM_DISK_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The volatile write cache of the simulated target. It models the worst case: an ordinary write stays
  * in the cache until a durable write to the same slot replaces it. The cache draws no random
  * numbers, so it does not affect a run in which it is never lost. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Faults that make a read differ from the disk's content: a slot that one path cannot read, a torn
  * read, a path to the wrong disk, or a split array. This file also formats disks, as mkqdisk
  * does. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The engine's operations (struct qd_engine_ops), implemented on top of the simulator's models. */
 #include "sim.h"
 #include "daemon/exit_status.h"

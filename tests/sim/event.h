@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The simulator's events, event queue, random generator and trace. */
 #ifndef TEST_SIM_EVENT_H
 #define TEST_SIM_EVENT_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Faults of the quorum disk and of the paths to it. */
 #include "sim.h"
 

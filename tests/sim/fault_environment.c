@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Faults for runs of the kind "habits": another program writes to corosync's cmap, a file server is
  * down, or the administrator restarts a daemon instead of reloading it. admin_tasks.c models how
  * the configuration files are edited. */

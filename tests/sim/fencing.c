@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fence requests from a resource manager, and the property fenced-is-dead. */
 #include "sim.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Runs each traced scenario and compares its trace, byte for byte, with the file of the same name
  * in tests/sim/traces. `make traces` rewrites the files. The first paragraph of each file is a
  * handwritten introduction and is preserved. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Functions that the simulator's files share. See sim.h for an overview. */
 #ifndef TEST_SIM_INTERNAL_H
 #define TEST_SIM_INTERNAL_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* I/O latency, drawn from a lognormal distribution with a Pareto tail. Only tables and integer
  * arithmetic are used, so that the results are the same with every compiler and processor. */
 #include "sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Network connectivity between the corosync instances. As with knet, a link works in both
  * directions or not at all. Connectivity is not transitive. */
 #include "sim.h"

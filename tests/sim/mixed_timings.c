@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Mixed timings: each node has its own timings, and they change in any order during the run.
  * Corosync's timeouts are the same on all nodes, and every node's timings satisfy
  * device-timeout-max and sync-timeout-range for them. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parses and prints the values of command-line options: numbers, lists of flags, and plans. */
 #include <errno.h>
 #include <inttypes.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parses the simulator's command line, and prints the options that reproduce a run. */
 #include <inttypes.h>
 #include <stdlib.h>

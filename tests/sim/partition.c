@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The network outside corosync: fence devices that a partition can cut off, the probes that find
  * that out, and the partition that ought to win.
  *

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Runs the unit tests of the disk format, the engine and the protocol on emulated processors, and
 # verifies that each simulator seed gives the same run there as on this machine. PROCESSORS lists
 # the architectures; the default is s390x, which is big-endian. Needs a cross compiler, qemu-user

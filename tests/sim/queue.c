@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The random number generator, and the event queue, which orders events by time and then by age. */
 #include "sim.h"
 

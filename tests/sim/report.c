@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Prints reports of violations, and the totals of a series of runs. */
 #include <inttypes.h>
 

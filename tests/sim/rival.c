@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The plan for the kind "rival". One partition has lost a split and will become quorate as soon as
  * nothing makes it wait. Then the master of the winning partition fails. That can stop the token,
  * so corosync keeps counting the votes of the remaining members after they have stopped voting. At

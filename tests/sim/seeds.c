@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Runs a range of seeds in one or more worker processes. The workers share only a memory mapping
  * with their statistics and the lowest failing seed. */
 #include <errno.h>

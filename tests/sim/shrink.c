@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Reduces a failing run to a smaller one that violates the same property: with fewer faults, fewer
  * nodes, fewer optional features and shorter gaps. Each candidate is run in full, and is accepted
  * only if it still fails with the same code. */

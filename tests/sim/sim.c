@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The simulator's main(). See sim.h for an overview and options.c for the command line.
  *
  * The exit status is 0 if there is no violation, 1 if there is one, and 2 for a usage error. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Helper functions for scenarios. */
 #include "sim.h"
 

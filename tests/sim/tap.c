@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Runs the simulator as a TAP test: all scenarios, all stored traces, and a fixed set of seeds. */
 #include <setjmp.h>
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The trace of a run. Lines are stored as numbers and are formatted only when printed.
  *
  * Each line gives the time (in seconds and in intervals since the start of the scenario), the node

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Random timings and corosync settings for --valid-timings. They are redrawn until qd_params_resolve()
  * accepts them without an error or a warning, because there are no guarantees for other
  * configurations. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A model of corosync's votequorum, based on version 3.1.7 (exec/votequorum.c and sync.c).
  *
  * - A poll sets the CAST flag at once, but quorum is recalculated only when the node's own

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Helpers for unit tests that use real files and processes. See real.h. */
 #include "real.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Clocks and a bounded wait, for unit tests that use real files and processes. */
 #ifndef TEST_REAL_H
 #define TEST_REAL_H

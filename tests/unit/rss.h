@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Helpers for tests that check that the resident memory of this process does not grow. */
 #ifndef TEST_RSS_H
 #define TEST_RSS_H

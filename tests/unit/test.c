@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Collects the tests that TEST() and CASE() define and runs them with cmocka. See test.h. */
 #include "test.h"
 

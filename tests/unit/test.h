@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A thin layer over cmocka. Defining a test also registers it, and main() in test.c runs it:
  *	TEST(sum_of_one_and_one_is_two)

@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # build.sh DIR: render the manual pages as HTML in DIR, with qdisk-overview(7) as the index page.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Turn references to a section of another manual page into links to that section.
 #
 # mdoc has no macro for such a reference. The pages write it as an .Xr line followed by a .Dq line,

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 00_rig.sh: test the rig itself, with corosync but without qdiskd. All other cluster tests depend
 # on what is checked here.
 # shellcheck source=tests/lib/rig/rig.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 100_disk_corruption.sh: the quorum disk responds but returns bad data: torn, corrupt or stale
 # blocks, a different label, random bytes or a different size. The nodes, the network and corosync
 # are healthy. Bad data must never cause a split brain or get a node declared dead. Needs FUSE.

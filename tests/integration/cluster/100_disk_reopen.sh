@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 100_disk_reopen.sh: check that qdiskd switches to another block device for the same quorum disk,
 # if the disk reappears under a new name or multipathd creates a map for it. The test uses the
 # default timings, with which a node survives for minutes without its disk. Needs FUSE.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 100_lun_hang.sh: paths to the quorum disk hang, fail or are slow, while the nodes, the network and
 # corosync are healthy. Nodes with a working path must stay quorate, and a node without one must
 # observe the protocol's timeouts. Every scenario also checks for a split brain. Needs FUSE.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 100_lun_legacy.sh: regression tests for bugs of CMAN's qdiskd. With io_timeout or paranoid, it
 # rebooted a node too late, or immediately and without cause. The cluster has two nodes. If the
 # power controller is broken, a node that dies must have self-fenced. Needs FUSE.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 100_lun_two_nodes.sh: disk path failures in a two-node cluster. A node cannot distinguish the loss
 # of its peer from the loss of the disk, and needs the quorum disk vote to be quorate alone. Needs
 # FUSE.

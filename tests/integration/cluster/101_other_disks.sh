@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 101_other_disks.sh: check that qdiskd does not mistake another disk with the same label for the
 # quorum disk: a guest's disk, a snapshot, or a disk that was labeled elsewhere. The last scenario
 # runs the commands that qdisk-storage(7) gives for switching to such a disk deliberately.

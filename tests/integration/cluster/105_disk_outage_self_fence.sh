@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 105_disk_outage_self_fence.sh: with io_timeout, a node that loses the quorum disk must self-fence.
 # If all nodes lose the disk, however, the cluster must stay up. The test also covers path_timeout
 # and paranoid, which must take effect while the I/O is still hanging. Needs FUSE.

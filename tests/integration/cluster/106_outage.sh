@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 106_outage.sh: a second failure occurs during a disk outage, in which no node can reach the quorum
 # disk. The scenarios correspond to the table in qdisk-overview(7). The cluster runs Pacemaker with
 # one service, and has watchdogs and IPMI fence devices. The disk returns at the end of each

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 10_start_stop.sh: test cluster startup, clean shutdown, master handover, restarts and signals.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 110_watchdog.sh: test when qdiskd arms, pets and disarms a hardware watchdog. fakedog.c simulates
 # the device, and the rig resets a node whose watchdog expires. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 120_history.sh: check that a node can read the cycle history of a dead peer from the peer's slot.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/cluster.sh"

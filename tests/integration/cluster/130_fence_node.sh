@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 130_fence_node.sh: check that fence_node has CMAN's output, exit codes and order of devices. The
 # test also covers dual power supplies, unfencing and the masking of passwords. It needs Debian's
 # fence-agents package.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2016,SC2119
 # 130_fence_pacemaker.sh: check that qdiskd and Pacemaker coordinate their fencing, so that a dead
 # node is fenced exactly once. Needs Pacemaker.

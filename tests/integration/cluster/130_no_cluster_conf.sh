@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 130_no_cluster_conf.sh: check that corosync.conf alone can configure the quorum disk, and that
 # "corosync-cfgtool -R" applies changes to a running cluster.
 # shellcheck source=tests/integration/cluster/cluster.sh

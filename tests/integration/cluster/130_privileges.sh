@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 130_privileges.sh: check that qdiskd drops all but five capabilities and still works without the
 # others, and that its heuristics run with root's full capabilities in a clean environment.
 # shellcheck source=tests/integration/cluster/cluster.sh

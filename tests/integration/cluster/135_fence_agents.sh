@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 135_fence_agents.sh: test fencing with a real agent and a simulated BMC, the monitoring of fence
 # devices, the detection of an agent that falsely reports success, and fabric fencing. Needs FUSE,
 # fence_ipmilan, ipmitool and ipmi_sim.

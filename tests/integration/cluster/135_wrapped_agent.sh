@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 135_wrapped_agent.sh: test early fencing without cluster.conf, as in clusters that pcs or crmsh
 # manage. Pacemaker's fence device is fence_qdisk, which wraps the real agent. qdiskd must start
 # that agent without waiting for Pacemaker, and Pacemaker must join the operation, so that the node

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 136_false_success.sh: no program reports a fencing that did not happen, and a node that cannot use
 # shared storage says so. Pacemaker's part is in 138_pacemaker_devices.sh.
 # shellcheck source=tests/integration/cluster/cluster.sh

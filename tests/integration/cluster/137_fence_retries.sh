@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 137_fence_retries.sh: check that the periodic test of a failing fence device backs off, whatever
 # the agent prints. The output cannot identify a login failure: Debian's fence_apc mentions a login
 # if it cannot connect, whereas fence_ipmilan does not mention one if the password is wrong.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 138_pacemaker_devices.sh: qdiskd reads the CIB as Pacemaker does, allows an agent as much time as
 # Pacemaker does, and passes an administrator's confirmation on. There is no cluster.conf, and the
 # timings are the defaults.

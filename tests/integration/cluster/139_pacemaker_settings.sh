@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 139_pacemaker_settings.sh: check that qdiskd follows the settings of a real Pacemaker, and that
 # its prediction of which failures the cluster would survive reflects Pacemaker's state. The fence
 # methods are in cluster.conf, and n1 is the master.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 140_coordinated_restart.sh: change the timings and the quorum disk of a running cluster without
 # losing quorum. Timings change on one node at a time. A change of the disk needs a coordinated
 # restart: each daemon waits until all nodes have requested the same change, and then restarts.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 145_changes.sh: change the configuration of a running cluster behind qdiskd's back, as pcs, pvecm
 # or an editor would. corosync.conf changes while cluster.conf does not, and some nodes miss the
 # change. No such change may cause a split brain.

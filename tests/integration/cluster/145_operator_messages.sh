@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 145_operator_messages.sh: check that problems in a two-node cluster are reported promptly, in
 # plain language and with a command that resolves them. The test extracts these commands from the
 # log and runs them. Needs FUSE.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 145_reexec.sh: check that "qdisk-tool reexec" re-executes qdiskd from the installed binary
 # without losing the vote, even on a sole survivor.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 146_events.sh: check that qdiskd passes cluster events to the hooks in /etc/qdisk/events.d, and
 # that misbehaving hooks do not affect the cluster.
 # shellcheck source=tests/integration/cluster/cluster.sh

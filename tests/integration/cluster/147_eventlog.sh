@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 147_eventlog.sh: check that any node can read the event log of every node, dead or alive, from the
 # quorum disk, and that a damaged or slow event log does not affect the cluster. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh

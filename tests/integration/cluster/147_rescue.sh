@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 147_rescue.sh: run each procedure of qdisk-troubleshooting(7) in the situation for which it is intended.
 # Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 147_test_disk.sh: check that "qdisk-tool test-disk" stops writing when a daemon starts, and that it
 # does not disturb a running cluster.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 147_why.sh [SCENARIO...]: compare 'qdisk-tool why' with the truth after the faults that the service
 # tests do not inject. Each scenario has a new cluster of two nodes. Needs FUSE and journald.
 # shellcheck source=tests/integration/cluster/cluster.sh

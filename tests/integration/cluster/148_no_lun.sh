@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 148_no_lun.sh: check that a node that boots without its storage reports this without flooding the
 # log, keeps retrying, and starts as soon as the quorum disk appears.
 # shellcheck source=tests/integration/cluster/cluster.sh

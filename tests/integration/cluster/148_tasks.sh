@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 148_tasks.sh: run the commands of qdisk-storage(7) and qdisk-heuristics(7), and the checks of
 # qdisk-setup(7) that follow a setup, in a healthy cluster. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 149_changes.sh: run eleven administrative tasks on a running cluster, each directly after every
 # other. No task may cause a loss of quorum, the death of a node or an interruption of the service.
 # The commands come from qdisk-admin(7). The cluster has three nodes, runs

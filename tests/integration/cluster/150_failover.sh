@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 150_failover.sh: inject various faults on pcmk-1, and check that Pacemaker moves a web server with
 # its address and file system to pcmk-2. failover.inc describes the cluster.
 # shellcheck source=tests/integration/cluster/failover.inc

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # 151_add_remove.sh: qdisk-tool add and remove on a running pair, with real corosync and qdiskd.
 # The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # 152_cached_disk.sh: qdiskd does not start on a loop device that caches a network file system,
 # and a daemon that is already running continues. The rig's faulty LUN is a file on FUSE.

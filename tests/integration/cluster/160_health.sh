@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 160_health.sh: test the two ways in which Pacemaker and qdiskd inform each other. The agent
 # ocf:qdisk:health moves services off a node before its score becomes insufficient. The heuristic
 # qdisk-owner makes the node that runs the service the master, so that it wins a network partition.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 170_fence_races.sh: check that a quorum disk prevents two classic problems of two-node clusters
 # whose fence devices are on a separate network. In a fence race, the nodes lose contact and fence
 # each other. In a fence loop, the loser reboots, still cannot reach the winner, and fences it.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 180_sbd.sh: run sbd alongside qdiskd, on a separate disk. sbd must trust the quorum that the
 # quorum disk provides, its poison pill must work, and neither daemon may disturb the other. The
 # test also runs qdiskd's own poison-pill fencing (fence="lun") and prints how long each method

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 190_local_user.sh: check that an unprivileged local user can neither disrupt qdiskd, nor control
 # it, nor read its secrets.
 # shellcheck source=tests/integration/cluster/cluster.sh

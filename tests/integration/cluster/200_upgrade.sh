@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 200_upgrade.sh: check that a rolling upgrade from the previous version keeps the quorum disk's
 # vote, both by re-exec and by stopping and starting qdiskd, and that a downgrade does too.
 #

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 20_death.sh: cut the power of a follower, of the master, of all nodes but one, and of all nodes.
 # The survivors must keep quorum and fence each dead node once.
 # shellcheck source=tests/integration/cluster/cluster.sh

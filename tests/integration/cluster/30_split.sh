@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 30_split.sh: partition the network, with the master on either side, and check that exactly one
 # partition keeps quorum. The quorum disk has 4096-byte sectors.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 40_daemon_failure.sh: suspend, kill or restart qdiskd while its node keeps running. A short
 # interruption must be tolerated, and a long one must get the node evicted.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 50_score.sh: make a heuristic fail, so that a node's score falls below min_score. The node must
 # withdraw its vote and step down as master. It must reboot only if "reboot" is enabled.
 # shellcheck source=tests/integration/cluster/cluster.sh

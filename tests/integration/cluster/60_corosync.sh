@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 60_corosync.sh: check that qdiskd survives the death of corosync, a flood of events and corrupt
 # slots, without disturbing the other nodes, and that it kills a corosync that reports a stale view.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 65_stale_vote.sh: test the handling of stale votes in qdiskd/corosync, using cs_probe.c.
 #
 # If a vote is cast while the token is lost, corosync counts it in the next membership, even if the

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 66_late_vote.sh: corosync stalls just after qdiskd has sent it a vote, and its node is then cut
 # off. If corosync resumed, it would process the vote and count it in the next membership, even if
 # qdiskd had been restarted meanwhile. qdiskd must prevent that.

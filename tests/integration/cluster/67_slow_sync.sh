@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 67_slow_sync.sh: check that qdiskd's messages during a slow sync phase do not make corosync hang in
 # the next one; see end_token_hold() in qdiskd/corosync/votequorum.c. Only the UDP transports have
 # packets small enough for that. The long timeouts keep the slow node in the cluster.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 70_refusals.sh: check that qdiskd refuses to start with an unsafe or invalid configuration. It
 # must exit with the right status, print the reason, and write nothing to the quorum disk.
 # shellcheck source=tests/integration/cluster/cluster.sh

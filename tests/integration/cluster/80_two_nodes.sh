@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 80_two_nodes.sh: test two nodes without heuristics and without configured votes. In this case
 # qdiskd enables master_wins, so that the master wins a network partition.
 # shellcheck source=tests/integration/cluster/cluster.sh

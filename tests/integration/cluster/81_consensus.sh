@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 81_consensus.sh: qdiskd shortens corosync's consensus timeout while the only peer is silent, and
 # always leaves the configured value behind. See qdisk-protocol(7), "The consensus timeout".
 #

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 85_model.sh: check the simulator's model of corosync against the real corosync. Each script in
 # tests/sim/model/ is run on real nodes. The events that corosync reports, their order and their timing
 # must match those of the simulator. tests/sim/model/README describes the script language.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 94_random_checks.sh: check that the random test (95_random.sh) detects defects. Each test
 # introduces one defect into a healthy cluster, injects faults, and runs the random test's own
 # checks.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # 95_random.sh: run qdiskd and a real corosync under random faults. Each campaign starts a new
 # cluster of two to five nodes and injects several series of faults. tests/integration/random/plan.sh defines
 # the random choices, and tests/integration/random/judge.sh the properties that must hold.

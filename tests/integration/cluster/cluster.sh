@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # cluster.sh: helpers shared by the cluster tests. They set up a rig with corosync and qdiskd on
 # every node, check the state of the cluster, and restore it after a scenario. Like the rig, the

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # cman_tool.inc: helpers that run cman_tool inside the nodes of a rig. Sourced by cman_tool_*.sh.
 

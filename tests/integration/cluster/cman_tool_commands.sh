@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cman_tool_commands.sh: test the commands wait, version, votes, expected, debug, kill and leave of
 # cman_tool on a running cluster with a quorum disk.
 # shellcheck source=tests/integration/cluster/cman_tool.inc

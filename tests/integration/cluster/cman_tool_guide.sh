@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cman_tool_guide.sh: check that the configurations in Red Hat's quorum disk guide behave as the
 # guide describes, when they are started with nothing but "cman_tool join".
 #

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cman_tool_join.sh: check that "cman_tool join" turns a cluster.conf into a quorate cluster, and
 # that "cman_tool leave" stops it again.
 # shellcheck source=tests/integration/cluster/cman_tool.inc

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cman_tool_migration.sh: run the migration procedure of qdisk-from-cman(7). Node 1 plays the last
 # node that still runs CMAN. The migrated node uses a different corosync port, so that the two
 # cannot form a membership.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Query a running corosync through libcman and check the results. The program expects
  * the cluster that cman_tool_single.sh sets up, "cluster66" with configuration version
  * 23. Node 1, "n1.example.com", is up and has two links. Node 2, "n2.example.com", has

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cman_tool_reconf.sh: reconfigure a running cluster by writing a new cluster.conf and running
 # "cman_tool version -r" on one node at a time. No node may lose quorum.
 # shellcheck source=tests/integration/cluster/cman_tool.inc

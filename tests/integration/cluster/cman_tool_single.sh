@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # Test libcman, "cman_tool status" and "cman_tool nodes" against a real corosync.
 #
 #	tests/integration/cluster/cman_tool_single.sh

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cs_adapter.sh: test qdiskd's corosync adapter (qdiskd/corosync) against a real corosync, on two
 # nodes in namespaces.
 #

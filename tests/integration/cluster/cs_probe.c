@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A command-line driver for the corosync adapter (qdiskd/corosync), used by
  * cs_adapter.sh and 65_stale_vote.sh.
  *

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # failover.inc: set up a typical two-node Pacemaker cluster with a quorum disk as the third vote.
 #

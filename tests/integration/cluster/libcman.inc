@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # libcman.inc: helpers that drive libcman_client (libcman_client.c) from a test script. Sourced by
 # libcman_*.sh and cman_tool.inc.

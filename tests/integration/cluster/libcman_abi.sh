@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Check what programs need to build against libcman: the exported symbols, the header, the
 # pkg-config file and the manual page. This test does not need corosync.
 #

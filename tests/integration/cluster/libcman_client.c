@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A scriptable libcman client. It reads calls from stdin, makes them through libcman,
  * and prints the results.
  *

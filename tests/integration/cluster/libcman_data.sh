@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Test libcman's data messages, ports and administrative calls, with programs on two corosync nodes.
 
 # shellcheck source=tests/integration/cluster/libcman.inc

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Check the result and the duration of each libcman function, except the barrier
  * functions, when corosync is suspended, is killed during the call, or is already gone.
  *

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Test libcman's handles, descriptors, notifications, dispatching and quorum device calls. The two
 # nodes run corosync without qdiskd, and a libcman client acts as the quorum device.
 

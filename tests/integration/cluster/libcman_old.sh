@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Check that programs written only from CMAN's documentation (old_*.c) work with libcman on
 # corosync 3. They are built as in CMAN's time: through pkg-config, as C89 and as C++.
 

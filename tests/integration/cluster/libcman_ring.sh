@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Test libcman during a membership change. In the sync phase, corosync waits for the quorum device
 # and serves only votequorum. CMAN's quorum device programs query the node list before they vote, so
 # they would deadlock with corosync unless libcman answers by itself.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Test libcman while corosync shuts down, is killed, or does not respond.
 #
 # The script first suspends corosync on node 2 and starts one program for each kind of call. While

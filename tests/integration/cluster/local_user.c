@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Attacks that an unprivileged local user can try against qdiskd. Each runs until it is killed.
  *
  *	local_user ask SOCKET		request the status in a tight loop

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A minimal quorum device client that only executes commands and makes no decisions.
  *
  *	model_probe NODE_ID FILE [NAME]

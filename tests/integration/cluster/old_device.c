@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A quorum device written like a program of the CMAN era. It registers, polls until it
  * is asked to exit, and unregisters.
  *

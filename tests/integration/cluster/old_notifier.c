@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A daemon that tracks the state of the cluster, written like a lock manager of the
  * CMAN era.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A messaging program that runs on each node, written like a clustered volume manager of the
  * CMAN era. It binds a port, waits until all members listen on it, and broadcasts a greeting.
  * It exits once it has received all greetings, including its own. They arrive in the same

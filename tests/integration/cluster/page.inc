@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # page.inc: run the example commands of a manual page on the nodes of a rig. Source this file after
 # cluster.sh.

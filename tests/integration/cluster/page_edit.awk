@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # page_edit.awk: apply an excerpt from a manual page to a configuration file, and print the result.
 # page.inc describes the notation.
 #

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Test fixture: a loop device that is opened for asynchronous I/O. The header has the interface. */
 #include "aio_lun.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Test fixture: a loop device on a file, opened for asynchronous I/O. Without root, a test that
  * creates one is skipped.

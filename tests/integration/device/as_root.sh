@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Tests running make as an ordinary user. Targets that need root must use sudo, and the built files
 # must still belong to the user. Without sudo, a message must explain what to do. Needs root.

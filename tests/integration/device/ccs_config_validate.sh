@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests the options, messages and exit status of ccs_config_validate. Its results for the files in
 # tests/unit/data/clusterconf are covered by tests/unit/cman/test_ccs_schema.c.
 # shellcheck source=tests/integration/device/common.inc

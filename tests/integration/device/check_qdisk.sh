@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests the monitoring plugin check_qdisk: its exit status and its single line of output for each
 # state of a node. status_daemon stands in for qdiskd. Prints TAP.
 #

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Shared helpers for the device tests: TAP output, private loop devices and cleanup.
 # shellcheck shell=bash
 #

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Checks that corosync itself accepts every generated corosync.conf in tests/unit/data/corosync_conf, when it
 # runs as node n1. Needs root, namespaces and corosync.
 # shellcheck disable=SC2015

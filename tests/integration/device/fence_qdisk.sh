@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Tests the options, metadata and results of the fence agent fence_qdisk, and the prompts of
 # "qdisk-tool fence-ack". A script with prepared replies stands in for qdiskd. Needs socat.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Helper for the device tests: inspects and manipulates a quorum disk in ways that mkqdisk cannot.
  *

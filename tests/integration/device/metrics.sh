@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Checks that Prometheus accepts the output of "qdisk-tool metrics", and that the supplied alert
 # rules and dashboard find their series in it. Prints TAP.
 #

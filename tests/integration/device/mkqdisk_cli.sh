@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Checks that the output and exit status of mkqdisk match those of CMAN's mkqdisk byte for byte.
 # Needs root and loop devices.
 # shellcheck disable=SC2015

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Tests how mkqdisk creates, lists and refuses quorum disk files. The share is a local directory
 # that is made to look like a network mount. tests/system/vm/nfs.sh uses real NFS. Needs root.

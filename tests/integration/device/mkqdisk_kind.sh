@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # mkqdisk refuses a device on which the nodes would not see each other's writes.
 # The FUSE cases are real. DRBD, md and LVM need kernel modules, so a private mount namespace
 # shows their sysfs entries for a loop device instead.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Checks what mkqdisk writes to block devices with 512-byte and 4096-byte sectors, and what it
 # refuses to overwrite. Needs root and loop devices.
 # shellcheck disable=SC2015

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests the discovery of quorum disks among devices that hang, appear twice, or hold something else.
 # Needs root and loop devices. The tests with hanging devices also need an I/O control group.
 # shellcheck disable=SC2015

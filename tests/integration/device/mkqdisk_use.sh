@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Checks that mkqdisk does not relabel a device that is mounted, is opened exclusively, or receives
 # heartbeats. Needs root and loop devices.
 # shellcheck disable=SC2015

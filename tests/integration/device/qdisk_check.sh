@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests "qdisk-tool check" and "qdisk-tool test-fence" with a real block device: the inputs that
 # they gather from the machine, their exit status and their output. The evaluation of those inputs
 # is covered by tests/unit/check/test_config_check.c. Needs root, loop devices, namespaces and jq.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests that each command of qdisk-tool has its own --help, which lists the options that it accepts.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"

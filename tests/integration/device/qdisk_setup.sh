@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Tests "qdisk-tool setup", "join" and "add": what they write, what they reject, and what they leave
 # behind. The nodes are namespaces that share a real block device and have a fake systemctl.

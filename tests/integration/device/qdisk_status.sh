@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests "qdisk-tool status --get", and that qdisk-status builds its reply with it and not from the
 # text meant for people.
 # shellcheck source=tests/integration/device/common.inc

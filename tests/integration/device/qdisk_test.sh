@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests "qdisk-tool test-disk" on real block devices. The command must write only where it is allowed to
 # and leave nothing behind. If the disk is slow, fails or hangs, it must end with an explanation.
 # The evaluation of the measurements is covered by tests/unit/check/test_disk_report.c.

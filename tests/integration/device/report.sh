@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests the incident report of "qdisk-tool why". It must explain what happened. The HTML version
 # must load no external resources, escape all untrusted text, and fit both a desktop and a phone
 # screen. Needs root and loop devices; the layout test also needs chromium.

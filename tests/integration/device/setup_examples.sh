@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Tests the section "EXAMPLE CONFIGURATIONS" of qdisk-setup(7). Needs root and loop devices.
 #

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A fake qdiskd that answers on a status socket without needing a cluster.
  *

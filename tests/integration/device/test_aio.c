@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests aio.c on a healthy loop device: submission, completion, durability and the rejection of
  * invalid requests. Needs root.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests aio.c on a faulty loop device: one that hangs, fails, is too short, or has its maximum
  * request size reduced. Needs root.

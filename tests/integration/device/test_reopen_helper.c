@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests the reopen helper on loop devices, which have no hardware identifier: which device it
  * accepts as the quorum disk in use, and that the descriptors it returns work. Needs root.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Checks that the command runner does not block if the shell cannot be read from its disk. Needs
  * root, to create a mount namespace.

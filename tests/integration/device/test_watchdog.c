@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests the watchdog module against a FUSE file that answers the ioctls of a watchdog driver.
  * Needs root, /dev/fuse, and the path of the fake driver in the environment variable FAKEDOG.

@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # Tests qdisk-san against loop devices, and against a recorded sysfs tree with multipath devices.
 # The kernel's I/O throttle makes one of the loop devices really hang. Needs root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Shared helpers for the heuristics tests: TAP output, a clean environment and recorded sysfs trees.
 # shellcheck shell=sh disable=SC2034	# the tests use what is set here
 set -u

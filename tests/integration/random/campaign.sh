@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
 # Runs a plan of random faults (see plan.sh) on a fresh test cluster. Needs cluster.sh, faults.sh

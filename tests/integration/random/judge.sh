@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # Checks the properties that must hold after each storm of random faults, and saves a timeline if
 # one is violated.

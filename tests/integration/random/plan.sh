@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # Generates the plan for a campaign of random faults from a seed, before anything runs.
 #

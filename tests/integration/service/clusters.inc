@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # clusters.inc: the four kinds of cluster that the service tests compare. Each has Pacemaker, a web
 # server with its own address, and a client that fetches the page 20 times a second.

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # faults.inc: the faults of the service tests. Each function takes the node that the fault hits, and
 # fails unless the fault has really happened. It adds the nodes that are no longer healthy to $faulty.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # observe.sh: inject one fault into one cluster, and print what happened to the service.
 #
 #	observe.sh KIND CASE

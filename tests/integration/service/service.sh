@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # service.sh: check that a service survives whatever it survives without a quorum disk. TAP.
 #
 #	service.sh CASE...	run these cases

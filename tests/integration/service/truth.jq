@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # truth.jq: compare the output of 'qdisk-tool why --json' with what a test did and observed, and
 # print one line for each false or missing statement. truth.inc describes the input.
 

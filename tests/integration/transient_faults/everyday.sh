@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Injects the transient faults of normal operation into a cluster with default settings, and
 # measures their impact: nodes lost, time without quorum, master changes and withdrawn votes. Each
 # fault is a test that fails if the impact is greater than allowed, and a row in the table printed

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # bmc.sh: a simulated baseboard management controller (BMC) for each node of the rig.
 #
 # Each BMC is an instance of ipmi_sim from Debian's openipmi, which implements IPMI over LAN. It

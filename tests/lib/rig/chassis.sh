@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # chassis.sh NODE_ID: simulate the hardware of one node. This script runs as long as the rig does.
 #
 # It boots the node whenever $RIG_ST/nN/power contains "on". When the node dies, it records the

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # conf.sh: generate corosync.conf and cluster.conf for the nodes of a rig. Sourced by rig.sh.
 

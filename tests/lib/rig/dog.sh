@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # dog.sh: a simulated hardware watchdog for each node. Source this file after rig.sh.
 #

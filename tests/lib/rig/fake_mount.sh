@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # fake_mount.sh DIRECTORY "TYPE SOURCE OPTIONS" PROGRAM [ARGUMENT...]: run a program for which
 # /proc/self/mountinfo describes the mount of the directory in this way. This tests the handling of
 # files on a kernel without NFS. PROGRAM must be an absolute path. Needs root.

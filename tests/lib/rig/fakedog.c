@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* fakedog: a simulated watchdog device. It provides a FUSE file that implements the
  * Linux watchdog ioctls, and reports when real hardware would have reset the machine.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* faultlun.h: declarations shared by the source files of faultlun. See faultlun.c. */
 #ifndef TEST_LIB_RIG_FAULTLUN_H
 #define TEST_LIB_RIG_FAULTLUN_H

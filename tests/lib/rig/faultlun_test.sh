@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # faultlun_test.sh: check that each command of faultlun has the documented effect. Two nodes without
 # daemons access the LUN through their own paths, with O_DIRECT and libaio. Needs root and FUSE.
 # shellcheck source=tests/lib/rig/rig.sh

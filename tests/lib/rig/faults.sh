@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # faults.sh: inject and remove faults. Source this file after rig.sh. The faults that affect a
 # daemon assume that node-keeper.sh runs the services of the node.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # faults_test.sh: check that the faults of faults.sh take effect and end again. The random tests
 # would prove nothing if their faults had no effect. Needs root, corosync and FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # lun.sh: the shared LUN that serves as the quorum disk of a rig. Sourced by rig.sh.
 #

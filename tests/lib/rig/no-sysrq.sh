@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # no-sysrq.sh COMMAND...: hide the sysrq files, then run COMMAND. Every container that a test starts
 # must run this script first.
 #

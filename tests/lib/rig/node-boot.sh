@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # node-boot.sh: start the services of a node after boot, as systemd would. It starts corosync, waits
 # until corosync responds, and then starts the services listed in nN/services (default: qdiskd).
 set -u

@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # node-init.sh NODE_ID: the first process of a rig node. chassis.sh starts it through unshare(1), in
 # new pid, mount, net, uts and ipc namespaces. It sets up the node's private file systems, waits for
 # the network interface, and starts the sampler. It then executes tini, so that the node has an init

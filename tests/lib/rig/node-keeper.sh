@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # node-keeper.sh: keep corosync and qdiskd running on a node, like an init system that restarts
 # services. A service is not started while the file nN/hold.NAME exists.
 #

@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # node-service.sh NAME COMMAND...: run a daemon inside a node and wait for it to exit.
 #
 # The daemon's pid is written to /run/rig-NAME.pid and its output to nN/NAME.out. nN/NAME.exit

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # pacemaker.sh: configure, run and query Pacemaker inside the nodes. Source this file after rig.sh.
 # For example:

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # power.sh: the rig's power controller, which runs outside the nodes.
 #
 # socat starts this script for each connection. It reads one request, "ACTION NODE", from stdin.

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # rig.sh: the test rig, which runs a cluster of real corosync nodes on one machine. Source this
 # file and use it as follows:

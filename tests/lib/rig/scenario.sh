@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # scenario.sh: run scenarios. A scenario is a shell function that yields one TAP result. Sourced by
 # rig.sh.

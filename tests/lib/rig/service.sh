@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # service.sh: start, stop and query corosync and qdiskd inside the nodes. Sourced by rig.sh.
 

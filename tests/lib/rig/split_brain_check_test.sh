@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # split_brain_check_test.sh: check that split_brain_check detects a split brain and rejects malformed input. The samples
 # are synthetic, so this test needs neither a rig nor root.
 set -u

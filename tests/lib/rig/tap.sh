@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # tap.sh: TAP output for shell tests. Source it, call ok/not_ok/check, end with tap_done.
 

@@ -1,4 +1,5 @@
 #!/bin/sh
+# SPDX-License-Identifier: BSD-3-Clause
 # Install the Debian packages that a make target needs and that are missing, and print their names
 # and size. Except with --build, their services are neither started nor enabled.
 #

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2016,SC2317	# the test programs expand their own variables; called by name
 # run_test.sh: tests/lib/tools/run counts every failure as a failure, also on a busy machine. TAP.
 #

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Convert a state to canonical form, so that states are equal if they differ only in their
  * numbering or in data that the protocol never reads.

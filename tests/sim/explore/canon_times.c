@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The canonical form of timestamps, for canon.c. The current time becomes XP_BASE. Every other time
  * keeps its distance from it, up to the largest distance that the protocol distinguishes.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The safety properties, which are checked after every event and at every write, poll and watchdog
  * pet. They correspond to those in the simulator's check.c.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A model of the daemon's connection to corosync, like the simulator's cs_thread.c. The production
  * code in qdiskd/corosync/echo.c decides which votes must wait for an echo.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A model of the quorum disk and of the I/O in flight. Slots are stored decoded, but an engine
  * always reads and writes them as bytes, through the production codec.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Determines which events are enabled in a state, and performs them. */
 #include "explore.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The explorer's command line and its plans of search jobs; see explore.h.
  *
  *	explore [--nodes N] [--faults F] [--start NAME] [--together] [--token long]

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The explorer: an explicit-state model checker for small clusters. It checks the safety
  * properties in every order of events, whereas the simulator samples orders at random.

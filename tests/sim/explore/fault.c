@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Lists and injects faults. Each one uses up one unit of the path's fault budget. */
 #include "explore.h"
 

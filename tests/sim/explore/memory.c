@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Storage for the search; see memory.h. */
 #include "memory.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Storage for the search: growable byte buffers, state compression, and the set of visited states.
  * The program exits if it runs out of memory.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A model of the machines and their daemons, and the operations that it provides to the engines. */
 #include "explore.h"
 

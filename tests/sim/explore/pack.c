@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Serialize and restore exactly those parts of a run that affect its future behavior. An engine is
  * included only while its daemon runs, and per-node data only for the nodes that exist.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The state space search. It is breadth-first across time steps, which are called layers here, and
  * depth-first within a layer.

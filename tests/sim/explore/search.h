@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The search through all states that are reachable from a start state; see explore.h. */
 #ifndef TEST_SIM_EXPLORE_SEARCH_H
 #define TEST_SIM_EXPLORE_SEARCH_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Builds the start states. Each one is reached by booting the cluster and running events in their
  * normal order. The faults that set up a scenario do not count against the fault budget.

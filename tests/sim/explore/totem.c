@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A model of corosync's membership protocol: the simulator's totem.c, in discrete time steps. When
  * a member dies or is cut off, the token stops immediately. Once the token timeout has passed, the

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Prints a readable trace of the events on a path, and of the daemons' log messages. */
 #include <inttypes.h>
 #include <stdarg.h>

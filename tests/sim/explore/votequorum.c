@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A model of each node's votequorum. It follows the rules listed in the simulator's votequorum.c.
  */

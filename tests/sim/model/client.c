@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Minimal simulated clients of the quorum device. On real nodes, model_probe.c has this role. */
 #include <stdio.h>
 

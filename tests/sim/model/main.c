@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Runs scripts against the simulator's model of corosync, and compares it with the real corosync.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Validates the simulator's model of corosync against corosync itself.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Runs a script against the simulator's corosync, with minimal quorum device clients. */
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The state of a script that is running in the simulator. */
 #ifndef TEST_SIM_MODEL_PLAY_H
 #define TEST_SIM_MODEL_PLAY_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Builds, reads and compares records: what each node observed, and how long after which step. */
 #include <errno.h>
 #include <stdio.h>

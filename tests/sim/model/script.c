@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Parses scenario scripts. README describes the language. */
 #include <ctype.h>
 #include <errno.h>

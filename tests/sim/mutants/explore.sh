@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # explore.sh: check that the state-space explorer finds deliberately introduced bugs. Prints TAP.
 #
 #   tests/sim/mutants/explore.sh [NAME...]      test these mutants (default: all in the table below)

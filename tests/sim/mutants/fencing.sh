@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # fencing.sh: check that the unit tests find deliberate bugs in the fencing code. Prints TAP.
 #
 #   tests/sim/mutants/fencing.sh [NAME...]

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # mutants.sh: mutation tests. They show that each check in the protocol is needed, and that the
 # simulator or a unit test notices if it is removed. Prints TAP. The simulator and the unit tests
 # must have been built; root is not needed.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for administrative changes and mishaps: duplicate node IDs, configuration changes,
  * adding and removing nodes, disk migration and power failures. */
 #include "../sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for basic behavior: startup, failover, clean stops, splits and duplicate node IDs. */
 #include "../sim.h"
 

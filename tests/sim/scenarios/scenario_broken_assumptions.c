@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios that break an assumption of qdisk-safety(7). Two partitions then become quorate, and
  * qdiskd cannot prevent that. The checker must recognize the broken assumption and report nothing,
  * so that every failing seed means a defect. */

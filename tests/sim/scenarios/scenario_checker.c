@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the checker and the shrinker. Each checker scenario violates one property, through a defect
  * or by manipulating state, and expects the checker to report it. */
 #include <stdlib.h>

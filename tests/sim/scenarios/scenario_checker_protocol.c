@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the checks for protocol rules and for no-false-fencing. Each scenario makes a daemon
  * break one rule, or calls an engine operation directly, and expects the checker to report it. */
 #include "../sim.h"

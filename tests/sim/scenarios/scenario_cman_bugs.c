@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for known bugs of CMAN's qdiskd. Each recreates the conditions of one bug and verifies
  * that our engine does not have it. */
 #include "../sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A scenario for a bug of CMAN's qdiskd, which stopped running heuristics for hours. */
 #include "qd_score.h"
 #include "../sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for corosync's consensus timeout: when a daemon shortens it, and that the survivor keeps
  * quorum whatever its value is. See qdisk-protocol(7), "The consensus timeout". */
 #include "../sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which an eviction and a write of its victim reach the disk in an unexpected order.
  * Neither of them may hide the other. */
 #include "../sim.h"

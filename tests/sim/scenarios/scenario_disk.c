@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which the quorum disk, or a path to it, fails or changes. */
 #include "../sim.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for eviction notices: each slot has one writer, and a notice outlives the master that
  * published it. The checker verifies no-split-brain, slot-ownership and no-vote-after-eviction. */
 #include "../sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for poison-pill fencing, fence requests and fabric fencing. */
 #include "../sim.h"
 

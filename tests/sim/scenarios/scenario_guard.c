@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which the slot of an absent node keeps the vote guard from giving a grant. */
 #include "../sim.h"
 

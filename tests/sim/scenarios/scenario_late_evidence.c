@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which a node decides correctly from what it can know, although the simulator knows
  * better. The evidence exists, but it is unreadable or still on its way. The checker must judge the
  * decision by what has reached the node, and report nothing. */

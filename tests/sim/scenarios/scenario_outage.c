@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which something else fails during a disk outage, with default settings and
  * watchdogs. See qdisk-protocol(7), "Outage mode". The checker verifies
  * no-split-brain. */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which the network decides whether a node can fence. */
 #include "../sim.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A scenario in which corosync's quorum changes while it still reports an older view. */
 #include "../sim.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for races that random runs do not hit. Each shows why one condition in the code is
  * needed: tests/sim/mutants/mutants.sh removes the condition and expects a violation here. */
 #include "../sim.h"

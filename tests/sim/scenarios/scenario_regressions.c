@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Regression scenarios for bugs that the simulator has found. */
 #include "../sim.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for routine tasks that follow each other closely, as in
  * tests/system/machines/random_days.sh. The nodes that a task does not concern must keep quorum. */
 #include "../sim.h"

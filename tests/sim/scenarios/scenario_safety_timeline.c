@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A scenario that replays qdisk-safety(7), "A worked timeline", and verifies its times. */
 #include "../sim.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for a quorum device with a single vote. A partition can then be quorate by its nodes
  * alone, and its members acknowledge each other's liveness without regard to bidders outside. No
  * such bidder may fence them. */

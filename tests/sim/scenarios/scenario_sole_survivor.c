@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for the sole survivor and for nodes that start later, mostly with default settings. See
  * qdisk-protocol(7), "Survivor lease". The checker verifies no-split-brain. */
 #include "../sim.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which one-way packet loss keeps a corosync from forming any membership. Its clients
  * therefore still see the old view as quorate. All use the default timings. */
 #include "../sim.h"

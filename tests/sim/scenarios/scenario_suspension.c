@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which Pacemaker's settings suspend fencing. */
 #include "../sim.h"
 

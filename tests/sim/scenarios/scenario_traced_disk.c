@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Traced scenarios for faults of the quorum disk. Each file in tests/sim/traces explains its
  * scenario. */
 #include "../sim.h"

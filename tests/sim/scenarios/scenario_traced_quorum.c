@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for elections and quorum. Most are traced, and are explained in their files in
  * tests/sim/traces. */
 #include "../sim.h"

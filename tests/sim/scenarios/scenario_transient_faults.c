@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for the transient faults of an ordinary data center, with default settings. None of
  * them may get a live node fenced. See qdisk-safety(7), "Transient faults". */
 #include "../sim.h"

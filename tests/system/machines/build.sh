@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # build.sh RELEASE: build the qdisk packages for this Debian release in a clean chroot.
 #
 # The packages go to build/machines/RELEASE.deb. The root file system, build/machines/RELEASE, is

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Turns two fresh Debian machines into a cluster with fencing and a virtual IP address, using the
 # qdisk packages, "qdisk-tool setup" and "qdisk-tool join". The output includes a transcript of the

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Runs the pcs commands of qdisk-setup(7) on two fresh Debian machines, and then its crmsh
 # commands on the same cluster. Needs root. Prints TAP.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Installs the qdisk packages on two fresh Debian machines and puts them through routine events such
 # as reboots, upgrades and power cuts. After each event, both nodes must be quorate and the quorum
 # disk vote must be cast. Needs root. Prints TAP.

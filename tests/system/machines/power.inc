@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # A fence device for the machines of machine.inc. Its agent has the name and the parameters of
 # fence_ipmilan, so that the commands in the manuals work unchanged. The BMC of machine N has the

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
 # Simulates an administrator who performs the documented tasks in random order, makes mistakes, and
 # applies the suggested remedies. The tasks come from qdisk-admin(7) and

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Builds the RPM packages for RHEL and its derivatives, without running them on such a system.
 # Together they must contain the files that "make install" installs, and removal must be rejected
 # while the node depends on the quorum disk vote. Needs rpmbuild.

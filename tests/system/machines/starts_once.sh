@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # starts_once.sh RELEASE: smoke test of the packages. Builds them on a minimal system of this Debian
 # release and installs them on a fresh machine. The daemon must start with that release's corosync,

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=sh
 # Functions for the scripts that lab.inc runs inside its virtual machines, with "sh -e".
 

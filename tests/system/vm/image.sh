@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # image.sh tiny|debian: build the kernel, initramfs and root disk for the virtual machines, in
 # build/vm. The kernel is Debian's, from a layer on the root file system of tests/system/machines; nothing
 # is installed on the host.

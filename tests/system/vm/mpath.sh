@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell of a machine
 # mpath.sh: tests a Pacemaker cluster whose only fencing is the real fence_mpath, configured as
 # qdisk-setup(7) describes. Each node reaches the data disk over two paths. See lab.inc and scsi.inc.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell of a machine
 # nfs.sh [SCENARIO...]: tests a Pacemaker cluster whose quorum disk is a file on the Linux NFS
 # server. Node 1 mounts the share with NFS 3 and node 2 with NFS 4.2, both with the options that

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell of a machine
 # nvme_gfs2.sh [SCENARIO...]: tests a Pacemaker cluster with DLM and GFS2, whose quorum disk and data
 # disk are NVMe/TCP namespaces with two paths. The setup is that of qdisk-storage(7),

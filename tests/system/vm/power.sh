@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # power.sh: turns a virtual machine of lab.inc on or off.
 #
 #	power.sh DIR on|off			for the tests

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # rotate.sh: run a part of one of the storage tests in $VM_SCRIPTS, for "make check-all". All of them
 # together take too long; "make soak-vm" runs them.
 #

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell there
 # san.sh [SCENARIO...]: tests storage failures and reboots with a real kernel, open-iscsi and
 # multipath-tools. Needs root and QEMU. Prints TAP.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell of a machine
 # scsi.sh [SCENARIO...]: tests a Pacemaker cluster whose only fencing is the real fence_scsi, as
 # "qdisk-tool setup" configures it. No write of a failed node may reach the data disk after the

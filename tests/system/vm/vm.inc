@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
 # Runs emulated virtual machines with the kernel and initramfs built by image.sh and an i6300esb
 # watchdog. Source it after tap.sh, from the top of the source tree. $vm is the working directory.

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # vm.sh [SCENARIO...]: tests self-fencing and watchdog resets with a real kernel, disks that hang,
 # and an i6300esb watchdog. The virtual machine is emulated and needs no hardware virtualization.
 # The first run needs network access to download the kernel.

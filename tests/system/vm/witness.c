@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * witness DISK: measures how long a virtual machine keeps writing after qdiskd decides to
  * self-fence.

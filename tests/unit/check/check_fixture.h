@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Builds the inputs that `qdisk-tool check` would gather for a given cluster.conf. */
 #ifndef TEST_CHECK_CHECK_FIXTURE_H
 #define TEST_CHECK_CHECK_FIXTURE_H

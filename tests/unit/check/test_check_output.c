@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Compares the output of `qdisk-tool check` for one good and one bad configuration with the
  * expected output in tests/unit/data/check/.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests that `qdisk-tool check` reports each known mistake under its name, and nothing else. */
 #include "check_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the disk report, which turns the measurements of `qdisk-tool test-disk` into findings. */
 #include <stdio.h>
 #include <string.h>

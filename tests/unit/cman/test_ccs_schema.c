@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Checks that the RELAX NG schema of cluster.conf agrees with the parser on the sample files in
  * tests/unit/data/clusterconf. The prefix of a file's name gives the expected result:

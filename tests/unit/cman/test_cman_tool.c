@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of cman_tool's command-line parser: accepted options and the exact error messages. */
 #include <stdlib.h>
 

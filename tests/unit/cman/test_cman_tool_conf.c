@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of "cman_tool join": how it finds the local node in the configuration, and how its options
  * override the configuration.

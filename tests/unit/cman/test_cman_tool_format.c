@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the output of "cman_tool status" and "cman_tool nodes". Scripts parse this output, so it
  * must match the expected text exactly, including trailing spaces.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the parts of libcman that need no corosync: the frozen ABI of the header, the cluster
  * ID, and the translation of corosync's values into CMAN's. The calls that need a running corosync

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of libcman internals that need no corosync: the message queue, the header of a data
  * message, and the threads that make calls to corosync.

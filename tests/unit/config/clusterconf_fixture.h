@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Helpers for the tests of the configuration parser. They write a text to a file, parse that file
  * into a struct qd_config, and check the resulting error message or notices.

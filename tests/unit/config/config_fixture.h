@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A valid configuration with nodes, fence devices, logging and a heuristic, for the tests of how
  * the daemon receives and validates a struct qd_config.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/config/agent_metadata.c, which parses a fence agent's metadata and checks the
  * configured arguments against it. The sample metadata follows Debian's fence-agents package.

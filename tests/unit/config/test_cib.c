@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the parser for Pacemaker's CIB: which wrapped agent qdiskd runs for a node, with which
  * arguments, and in which cases qdiskd leaves the fencing to Pacemaker.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the attributes of <quorumd> and <heuristic> in cluster.conf: their defaults, the values
  * that are accepted, and the error messages for values that are rejected.

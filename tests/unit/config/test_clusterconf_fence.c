@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the fencing sections of cluster.conf: methods, their devices, the arguments that an
  * agent receives, and the size limits.

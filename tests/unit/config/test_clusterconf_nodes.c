@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the parts of cluster.conf other than <quorumd> and the fence devices: <cluster>, <cman>,
  * <totem>, <fence_daemon>, <logging>, the node list, and unknown elements and attributes.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the cluster.conf settings for corosync: transport, ports, key file and logging. */
 
 #include "clusterconf_fixture.h"

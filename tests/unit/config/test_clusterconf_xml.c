@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the cluster.conf parser with unreadable, malformed, oversized and malicious files. */
 
 #include <fcntl.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of how the daemon loads its configuration through the helper qdisk-readconf (the reader).
  * They check that the real reader's reply arrives intact, and that a reader that hangs, crashes or

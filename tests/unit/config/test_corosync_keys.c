@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of a configuration that is in corosync.conf only. A key must yield the same struct
  * qd_config as the corresponding attribute of cluster.conf. Both files must reject the same values,

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of qdiskd/config/hosts.c, which finds node names that /etc/hosts maps to loopback. */
 #include "config/hosts.h"
 

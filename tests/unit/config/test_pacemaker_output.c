@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the parsers for the XML output of stonith_admin and crm_mon. */
 #include "config/pacemaker_output.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/config/validate.c, which checks that every field of a struct qd_config is safe to
  * use and that the configuration names a quorum disk. Also tests copying and comparison.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/corosync/echo.c: which votes must wait for an echo, and which of corosync's
  * messages about earlier votes may still be in flight. echo.h explains the problem.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/corosync/liveness_msg.c: the liveness messages that members exchange over CPG,
  * their wire format, and the point in time up to which each message proves something.

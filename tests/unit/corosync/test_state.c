@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/corosync/state.c, the part of the corosync adapter that performs no I/O: how
  * callbacks and poll results update the state, and how cmap keys and sbd's timeout are parsed.

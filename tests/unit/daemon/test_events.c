@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The event log gets its reason codes and heartbeat ages from a protocol message's values. */
 #include <string.h>
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the reply to "fence-join", with which fence_qdisk asks qdiskd whether it should run its
  * wrapped agent. If it got the reply "yours" while a qdiskd is fencing the same node, that node

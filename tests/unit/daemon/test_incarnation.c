@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A fencing result belongs to one incarnation of one node. These tests run the daemon's request
  * handlers and its fencing callbacks, with stubs for the engine and the fence agents. */
 #include <stdio.h>

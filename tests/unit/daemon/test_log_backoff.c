@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests that startup or fencing failures that persist for days are logged less and less often. */
 #include <string.h>
 #include "../test.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of when qdiskd/daemon/monitor_fence.c monitors the fence devices of the other nodes, with a
  * simulated clock. tests/integration/cluster/135_fence_agents.sh covers what the agents are asked to do.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of when daemon/probe.c starts and cancels probes. The clock and the helper are stubs. */
 #include <stdio.h>
 #include <string.h>

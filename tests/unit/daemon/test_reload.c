@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of configuration reloads. Whatever triggers a reload, the daemon compares the new
  * configuration with the active one in the same way. The tests load a real cluster.conf.

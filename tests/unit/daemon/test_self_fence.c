@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of self-fencing: the order of its steps, and that the node is reset even if a step hangs.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/daemon/watchdog.c: after which exits the watchdog is disarmed. Peers may
  * report this node as fenced once its watchdog must have expired, so the watchdog has to stay armed

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of how a node picks the cluster's quorum disk among all disks with the configured label,
  * and of the file in which it remembers that disk's identity.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of how the mount of a quorum disk file is classified. */
 #include "../test.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* The simulated environment for the engine's unit tests. See engine_fixture.h. */
 #include "engine_fixture.h"
 

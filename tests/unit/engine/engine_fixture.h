@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Runs the engine as node 2 of a small cluster. Its operations act on a simulated environment: a
  * quorum disk in memory, a corosync that accepts every vote for the current membership, and a clock

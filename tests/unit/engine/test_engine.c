@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of engine.c: the steps of one cycle and what they write, that no I/O is submitted while
  * another is in flight, and that nothing is written to a disk with the wrong label.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of durability.c: which writes must reach stable storage, and which may stay in a cache. */
 #include "engine_fixture.h"
 

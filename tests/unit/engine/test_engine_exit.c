@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of engine.c: alarms, new incarnations, self-fencing, and stopping the daemon. */
 #include "engine_fixture.h"
 

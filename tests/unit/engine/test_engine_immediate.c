@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of immediate cycles in engine.c, which run between ticks to answer a membership change
  * quickly: what starts them, how their rate is limited, and what ends them.

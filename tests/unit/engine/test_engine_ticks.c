@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of engine.c: ticks that are missed, or that arrive while a cycle is still running. */
 #include "engine_fixture.h"
 

@@ -1,4 +1,5 @@
 #!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Proves that the engine never writes uninitialized bytes to the quorum disk. It runs the engine's
 # unit tests, which include evictions, changes of master and final records, under valgrind. Their
 # fixture asks valgrind to check every block that is written. Needs valgrind and a build without

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* See agent_fixture.h. */
 #include "agent_fixture.h"
 

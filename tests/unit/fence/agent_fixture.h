@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fake fence agents for the fencing tests: shell scripts that implement the fence agent API. */
 #ifndef TEST_FENCE_AGENT_FIXTURE_H
 #define TEST_FENCE_AGENT_FIXTURE_H

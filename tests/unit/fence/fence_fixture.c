@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* See fence_fixture.h. */
 #include "fence_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fixture for tests that fence with real child processes. The agents and tools are scripts in the
  * test's directory. The fixture records their calls, the log messages and each operation's result.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests that a failed agent's output is logged, and that no password is disclosed. */
 #include "agent_fixture.h"
 

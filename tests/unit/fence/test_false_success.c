@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of when an agent's success counts as power fencing, as fabric fencing, or not at all.
  * Pacemaker starts services based on these results, so a false success can corrupt data.

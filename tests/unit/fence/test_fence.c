@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of fence.c with fake agents: which methods and devices are run, in which order, and with
  * which result.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the fence methods when Pacemaker wants the node turned off instead of rebooted. */
 #include "agent_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of fencing through Pacemaker (qdiskd/fence/pacemaker.c). They use a fake stonith_admin
  * whose output follows Pacemaker 2.1.5.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of fence/probe.c, which checks whether another node's fence device responds. */
 #include "agent_fixture.h"
 

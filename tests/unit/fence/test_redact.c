@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of which agent attributes are masked in log messages. The first test uses the metadata of
  * the fence agents that are installed on this machine, and is skipped if there are none.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the survey of the local Pacemaker's state, with the real helper and a fake crm_mon. */
 #include "fence/survey.h"
 #include "fence_fixture.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of wrapped agents, which are named by agent= in Pacemaker's fence_qdisk devices: when
  * qdiskd runs them itself, and how it reads passwords that are stored outside the CIB.

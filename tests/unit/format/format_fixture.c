@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A reference status block and label for the tests of the disk format. See format_fixture.h. */
 #include "format_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A reference status block and label, both as on-disk bytes and as decoded structures.
  *

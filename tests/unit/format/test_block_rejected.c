@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests that the decoders of status blocks and labels reject wrong lengths, node IDs and magic
  * numbers, and that they detect every single-bit error.

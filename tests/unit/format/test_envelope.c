@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the CRCs in qdiskd/format/envelope.c. A CRC of 0 is invalid, so the encoder must avoid
  * it and the decoder must reject it.

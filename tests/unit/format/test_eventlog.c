@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the on-disk event log: the layout and validation of an event. See qdisk-format(5). */
 #include "format_fixture.h"
 #include "qd_eventlog.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the cycle history in a node's slot: its layout, its ring buffer, and what remains of it
  * after corruption or a restart. See qdisk-format(5).

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of qdiskd/format/label.c: labels must match the tables in qdisk-format(5). */
 #include "format_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of latency.c: the median, 99th percentile and maximum, both of the last 64 samples and of
  * all samples since startup.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Test harness for the vote guard. It uses only include/qd_guard.h.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how the guard counts votes, detects a quorum mismatch, and handles restarts of corosync
  * (qdiskd/guard/count.c). */
 #include "guard_fixture.h"

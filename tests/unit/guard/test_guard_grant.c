@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests what the guard inherits at startup, which mark it writes, and when it gives and ends a
  * grant (qdiskd/guard/grant.c). */
 #include "guard_fixture.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when the guard has the local corosync killed (qdiskd/guard/vote.c). */
 #include "guard_fixture.h"
 

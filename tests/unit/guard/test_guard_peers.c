@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how the guard reads the peers' slots, which marks conflict, when they expire, and when a
  * disk is in use (qdiskd/guard/peers.c). */
 #include "guard_fixture.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* qdiskd/incident/history.c: what `qdisk-tool why -v` makes of a slot. */
 #include <stdlib.h>
 #include <string.h>

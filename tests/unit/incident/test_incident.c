@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* qdiskd/incident: an explanation states only what the records show. */
 #include <stdlib.h>
 #include <string.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* qdiskd/incident/timeline.c and cmd_why.c: merging the event logs of several nodes. */
 #include <limits.h>
 #include <stdlib.h>

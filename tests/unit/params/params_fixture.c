@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A consistent configuration for the tests of parameter validation. See params_fixture.h. */
 #include "params_fixture.h"
 

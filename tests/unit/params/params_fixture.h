@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A parsed cluster.conf and a matching corosync runtime configuration. A test changes some of their
  * values and then checks the result of parameter validation.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the conversion from cluster.conf to corosync.conf. For each input NAME.xml in
  * tests/unit/data/corosync_conf/, NAME.conf is the expected output and NAME.said lists the expected remarks.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the timing constraints and value ranges in qdiskd/params/params.c.
  * See qdisk-protocol(7), "Timeouts".

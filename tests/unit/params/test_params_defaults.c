@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the default values in qdiskd/params/params.c and qdiskd/params/corosync_checks.c, with and without a
  * running corosync. See qdisk-protocol(7), "Timeouts".

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the timings that are proposed in place of rejected ones. Like an administrator, the tests
  * know only the printed text: they apply each change in it, and validate the result.

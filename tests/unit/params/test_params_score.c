@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the validation of heuristic scores, min_score and master_wins in qdiskd/params/params.c. */
 #include "params_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Drives the protocol for the unit tests, and simulates the disk, the peers and corosync. The
  * interface is described in protocol_scene.h.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Timings and parameters for the unit tests of the protocol and of the code that builds on it. */
 #ifndef TEST_PROTOCOL_PROTOCOL_FIXTURE_H
 #define TEST_PROTOCOL_PROTOCOL_FIXTURE_H

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Initial states and events that the protocol's unit tests share. See protocol_scene.h. */
 #include "protocol_scene.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Test harness for the protocol. One node runs qd_step() directly, without the engine or any
  * I/O. The test scripts the peers' blocks, corosync's state and the clock.
  *

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which peers a master evicts, when it does so, and what the eviction contains
  * (qdiskd/protocol/eviction.c). See qdisk-protocol(7), "Failure detection" and "Evictions". */
 #include "protocol_scene.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when dead peers are fenced, how failures are retried, and how results are recorded
  * (qdiskd/protocol/fence.c and qdiskd/protocol/eviction.c). See qdisk-protocol(7), "Fencing". */
 #include "protocol_scene.h"

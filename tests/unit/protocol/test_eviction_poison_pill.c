@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests poison-pill fencing, fencing on request, the fencing delays, and when an administrator
  * may confirm that a node is off (qdiskd/protocol/fence.c). See qdisk-protocol(7), "Fencing" and
  * "Poison-pill fencing". */

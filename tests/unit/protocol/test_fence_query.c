@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the decisions about fencing requests (qdiskd/protocol/fence_query.c). */
 #include <string.h>
 

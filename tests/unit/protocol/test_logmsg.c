@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the texts, levels and formatting of the protocol's log messages (qdiskd/protocol/logmsg.c). */
 #include <syslog.h>
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests outage mode (qdiskd/protocol/outage.c): the exchange of promises, which partition stays
  * quorate, the return of the disk, and starting during an outage. See qdisk-protocol(7),
  * "Outage mode". */

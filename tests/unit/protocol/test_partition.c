@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which partition keeps the master role after a network failure
  * (qdiskd/protocol/partition.c). See qdisk-protocol(7), "Partitions". */
 #include "protocol_scene.h"

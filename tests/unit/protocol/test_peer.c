@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how heartbeats and missed updates are counted, and when a peer is up or has timed out
  * (qdiskd/protocol/peer.c). See qdisk-protocol(7), "Peer states". */
 #include "protocol_scene.h"

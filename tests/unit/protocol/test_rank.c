@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when a node steps down for a higher-ranked one, resumes, or reboots because of its score
  * (qdiskd/protocol/rank.c). See qdisk-protocol(7), "Score". */
 #include "protocol_scene.h"

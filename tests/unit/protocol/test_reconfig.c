@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests changes of the parameters at run time, including added and removed nodes. See qdisk(5),
  * "Reloading". */
 #include "protocol_scene.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests that the vote survives a re-exec, and when a re-exec is rejected
  * (qdiskd/protocol/reexec.c). See qdisk-protocol(7), "Re-exec". */
 #include "protocol_scene.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the startup of a daemon: the initial cycles, the waits after a restart of corosync, and
  * the voting mark and quorum that it takes over from its slot. See qdisk-protocol(7), "Startup" and
  * "Restarted corosync". */

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests that slow I/O has no effect on the vote until withdraw_timeout (qdiskd/protocol/vote.c).
  * The vote stays unchanged, or is cast if this node has a recent heartbeat.
  * See qdisk-protocol(7), "Vote". */

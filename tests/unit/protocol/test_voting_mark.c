@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when this node's voting mark is set and cleared, and which view it records
  * (qdiskd/guard/). See qdisk-protocol(7), "Voting mark". */
 #include "protocol_scene.h"

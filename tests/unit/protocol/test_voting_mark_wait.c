@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which voting marks of peers block a takeover, and for how long (qdiskd/guard/peers.c).
  * See qdisk-protocol(7), "Voting mark". */
 #include "protocol_scene.h"

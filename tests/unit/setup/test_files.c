@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how qdisk-setup-helper generates, reads and extends the configuration files. */
 #include "../test.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* A status server and a client for the status tests. See status_fixture.h. */
 #include "status_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * A status server with a sample snapshot, and client functions for it. The socket is in the test's
  * temporary directory. The server has no thread of its own: the test runs it by calling serve().

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the content of the status, both as JSON and in the text format of CMAN's status file. */
 #include "status_fixture.h"
 

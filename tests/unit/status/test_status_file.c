@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of qdiskd/status/file.c: readers always see a complete status file, and writing it never
  * blocks the daemon.

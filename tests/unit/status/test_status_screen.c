@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the summary that `qdisk-tool status` prints: whether the cluster would survive the next
  * failure, what is wrong now, and what effect each possible failure would have.

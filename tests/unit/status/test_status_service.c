@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests that the verdict on surviving the next failure considers the services, not only quorum, and
  * that the status screen, the JSON, the metrics and the monitoring plugin agree on it.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of qdiskd/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its replies. */
 #include "status_fixture.h"
 #include "client/status_reply.h"

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* See log_fixture.h. */
 #include "log_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Fixture for the logging tests. It provides a socket that replaces /dev/log, and a real log file
  * with its writer process.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* See runner_fixture.h. */
 #include "runner_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Fixture for the runner tests. It runs real commands and records their results. */
 #ifndef TEST_SYSTEM_RUNNER_FIXTURE_H
 #define TEST_SYSTEM_RUNNER_FIXTURE_H

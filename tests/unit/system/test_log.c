@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of log.c with a real syslog socket and a real log file: the format of the messages, their
  * destinations, log rotation and the blackbox.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of log.c with destinations that stop accepting messages. Logging must never block on
  * syslog, the log file or a terminal, must report how many lines were lost, and must not allocate.

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the event loop in loop.c: which callbacks are called, and in which order. */
 #include <string.h>
 #include <sys/eventfd.h>

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of system/network.c, which detects link carrier and finds the default gateway. */
 #include "system/network.h"
 

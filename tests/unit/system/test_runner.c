@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of runner.c with real processes: exit statuses, input and output, and resource limits. */
 #include "runner_fixture.h"
 

@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of runner.c with real processes. A command must start in a clean state (environment,
  * descriptors, signals, scheduling), and none of its descendants may outlive it.

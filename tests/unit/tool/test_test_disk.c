@@ -1,3 +1,4 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
 /* qdisk-tool test-disk: the time-outs of the paths as sysfs tells them, and what is shown. */
 #include <stdio.h>
 #include <stdlib.h>
