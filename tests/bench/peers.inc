@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2034,SC2317	# bench.sh uses these variables and functions
 # peers.inc: the solutions that bench.sh compares. Each peer_NAME function sets up two nodes with
 # Pacemaker, a service that prefers node $SERVICE, and one kind of split-brain protection. Settings stay at

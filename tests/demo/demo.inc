@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # demo.inc: output helpers for the demos, and an error handler that reports where a demo failed.
 # Source it after entering the rig.
 set -eE

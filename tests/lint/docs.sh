@@ -345,6 +345,11 @@ while read -r f; do
 	esac
 done <"$dir/files" 2>/dev/null | none scripts_are_executable_or_meant_to_be_sourced
 
+{
+	grep -E '\.([ch]|sh|inc|mk|pml|service|socket|timer)$|^\./man/' "$dir/files"
+	find heuristics qdiskd tests -type f -perm -u+x
+} | xargs grep -L 'SPDX-License-Identifier: BSD-3-Clause' | none source_files_state_their_license
+
 # The paths are written in pieces, so that this file does not match them itself.
 w='/w''ork' b='/tmp/''brief' s='\.\./''shared'
 tr '\n' '\0' <"$dir/files" |

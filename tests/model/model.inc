@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # model.inc: build and run Spin's verifiers. Sourced by check.sh and mutants.sh, in the top directory.
 
 out=$(readlink -m "${BUILD:-build}")/spin

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cluster.sh: helpers shared by the cluster tests. They set up a rig with corosync and qdiskd on
 # every node, check the state of the cluster, and restore it after a scenario. Like the rig, the
 # tests need root and corosync; they also need jq. A "follower" is any node but the master.

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # cman_tool.inc: helpers that run cman_tool inside the nodes of a rig. Sourced by cman_tool_*.sh.
 
 # shellcheck source=tests/integration/cluster/cluster.sh

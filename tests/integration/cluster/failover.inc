@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # failover.inc: set up a typical two-node Pacemaker cluster with a quorum disk as the third vote.
 #
 # The nodes are pcmk-1 and pcmk-2. A resource group that prefers pcmk-1 contains a file system, a

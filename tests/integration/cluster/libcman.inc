@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # libcman.inc: helpers that drive libcman_client (libcman_client.c) from a test script. Sourced by
 # libcman_*.sh and cman_tool.inc.
 

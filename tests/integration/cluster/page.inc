@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # page.inc: run the example commands of a manual page on the nodes of a rig. Source this file after
 # cluster.sh.
 #

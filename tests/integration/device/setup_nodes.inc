@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2154	# common.inc sets $tmp and $dev
 # Nodes on which "qdisk-tool setup" can run: namespaces with their own files and a fake systemctl.
 # Source this file after calling start.

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
 # Runs a plan of random faults (see plan.sh) on a fresh test cluster. Needs cluster.sh, faults.sh
 # and judge.sh.

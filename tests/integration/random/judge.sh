@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Checks the properties that must hold after each storm of random faults, and saves a timeline if
 # one is violated.
 

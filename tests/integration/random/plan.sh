@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Generates the plan for a campaign of random faults from a seed, before anything runs.
 #
 #	plan_draw SEED CAMPAIGN > FILE

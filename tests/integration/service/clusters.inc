@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # clusters.inc: the four kinds of cluster that the service tests compare. Each has Pacemaker, a web
 # server with its own address, and a client that fetches the page 20 times a second.
 #

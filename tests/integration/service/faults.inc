@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # faults.inc: the faults of the service tests. Each function takes the node that the fault hits, and
 # fails unless the fault has really happened. It adds the nodes that are no longer healthy to $faulty.
 # A restart or a reset counts only on a healthy node. A function prepare_FAULT runs before the fault,

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # truth.inc: compare 'qdisk-tool why' with what a test did and observed. Call truth_begin, inject
 # each fault through truth_inject, and then call truth_compare. Needs the rig's program "pulse".
 #

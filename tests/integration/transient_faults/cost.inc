@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
 # Measures the impact of a transient fault, and compares it with the impact that is allowed. Needs
 # cluster.sh.

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2034,SC2154	# variables from and for the files sourced beside this one
 # The transient faults. Each function injects a fault, keeps it for a given time, and clears it. It
 # stores evidence that the fault took effect in $SEEN; without evidence, it fails or leaves $SEEN

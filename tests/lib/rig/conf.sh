@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # conf.sh: generate corosync.conf and cluster.conf for the nodes of a rig. Sourced by rig.sh.
 
 # conf_defaults [key=value...]: reset all settings, then apply the arguments. Each setting is stored

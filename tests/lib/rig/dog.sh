@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # dog.sh: a simulated hardware watchdog for each node. Source this file after rig.sh.
 #
 # fakedog.c provides the device as /run/dog/watchdog inside the node and logs its events to

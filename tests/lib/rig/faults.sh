@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # faults.sh: inject and remove faults. Source this file after rig.sh. The faults that affect a
 # daemon assume that node-keeper.sh runs the services of the node.
 #

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # lun.sh: the shared LUN that serves as the quorum disk of a rig. Sourced by rig.sh.
 #
 # By default the LUN is "plain": one loop device for all nodes, which is fast and never fails.

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # mounts.sh: query on which node the file system of the second LUN was mounted, and when. The data
 # comes from the mountwatch process in each node (mountwatch.c). Source this file after rig.sh.
 

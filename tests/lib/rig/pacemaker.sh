@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # pacemaker.sh: configure, run and query Pacemaker inside the nodes. Source this file after rig.sh.
 # For example:
 #

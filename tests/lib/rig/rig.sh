@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # rig.sh: the test rig, which runs a cluster of real corosync nodes on one machine. Source this
 # file and use it as follows:
 #

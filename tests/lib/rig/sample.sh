@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # sample.sh: query the files that the samplers write (see sampler.c). Sourced by rig.sh. The data
 # comes from libquorum callbacks on each node, not from polling with a command-line tool.
 

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # scenario.sh: run scenarios. A scenario is a shell function that yields one TAP result. Sourced by
 # rig.sh.
 

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # service.sh: start, stop and query corosync and qdiskd inside the nodes. Sourced by rig.sh.
 
 # service_start NAME NODE COMMAND...: start a daemon inside a node, and wait until node-service.sh

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # tap.sh: TAP output for shell tests. Source it, call ok/not_ok/check, end with tap_done.
 
 tap_count=0 tap_failed=0

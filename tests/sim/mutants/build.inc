@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # build.inc: read mutant definitions, apply them to a copy of the sources, and build a test program
 # from that copy. Sourced by mutants.sh, explore.sh and fencing.sh. mutants.sh describes the format.
 

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Provides containers ("machines") that run systemd as PID 1, for testing packages, units, reboots
 # and power cuts. Source it after tap.sh. Needs root and cgroup2, and mmdebstrap on the first run.
 #

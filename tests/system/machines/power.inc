@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # A fence device for the machines of machine.inc. Its agent has the name and the parameters of
 # fence_ipmilan, so that the commands in the manuals work unchanged. The BMC of machine N has the
 # address 192.0.2.1N. Source this file after machine.inc.

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=sh
+# SPDX-License-Identifier: BSD-3-Clause
 # Functions for the scripts that lab.inc runs inside its virtual machines, with "sh -e".
 
 # ---- Pacemaker ----

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # A cluster of emulated virtual machines, for tests that need a real kernel on every node and real
 # network storage. Source this file from the top of the source tree. Needs root and QEMU.
 #

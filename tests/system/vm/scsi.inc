@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # What the tests of fence_scsi and fence_mpath share. Source it after lab.inc, and set $DATA to the
 # path of the data disk on the nodes.
 #

@@ -1,5 +1,5 @@
-# SPDX-License-Identifier: BSD-3-Clause
 # shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
 # Runs emulated virtual machines with the kernel and initramfs built by image.sh and an i6300esb
 # watchdog. Source it after tap.sh, from the top of the source tree. $vm is the working directory.
 plan_skip() { echo "1..0 # SKIP $*"; exit 0; }
