@@ -210,6 +210,12 @@ lint-c:
 lint-text:
 	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
+# Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
+.PHONY: lint-workflow
+lint-workflow: export PATH := $(PATH):$(CURDIR)/build/actionlint/bin
+lint-workflow:
+	$(Q)command -v actionlint >/dev/null || micromamba create -q -y -p $(CURDIR)/build/actionlint -c conda-forge actionlint
+	$(Q)actionlint .github/workflows/*.yml
 lint-sanitize:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined tests >/dev/null
 	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined check-unit check-sim
@@ -303,6 +309,7 @@ help:
 	@echo 'bench-full     the same with all benchmarks; both resume after an interruption'
 	@echo 'bench-cycle    cost of a cycle: I/O, system calls, allocations, instructions'
 	@echo 'lint           check formatting, warnings, scripts and manual pages, and run analyzers and sanitizers'
+	@echo 'lint-workflow  check the CI workflow; needs actionlint or micromamba'
 	@echo 'html           the manual for a browser, in build/html'
 	@echo 'install        DESTDIR= prefix= sbindir= libdir= ... are respected'
 	@echo 'deb            packages for this release of Debian or Ubuntu, in build/deb'
