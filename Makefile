@@ -2,7 +2,7 @@
 # Builds, tests and installs the whole project; `make help` lists the targets.
 # Objects go to build/obj, which mirrors the source tree, and programs go to build/.
 # CFLAGS, CPPFLAGS, LDFLAGS, DESTDIR and prefix may be set by the user.
-VERSION := 0.2.0
+VERSION := $(shell cat qdiskd/VERSION)
 
 prefix        ?= /usr
 sbindir       ?= $(prefix)/sbin
@@ -115,6 +115,9 @@ $B/obj/%.o: %.c Makefile
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(all_cppflags) $(all_cflags) $(extra_cppflags) -MMD -MP -c -o $@ $<
 
+# A new version recompiles only the files that use it.
+$(call obj,$(shell grep -rlw --include='*.c' QD_VERSION qdiskd mkqdisk cman-shim tests)): qdiskd/VERSION
+
 # $(call link,LIBRARIES): link the objects and archives among the prerequisites, then LIBRARIES.
 define link
 	$(call say,LD,$@)
@@ -208,7 +211,7 @@ lint-c:
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 lint-text:
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/*.sh qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 # Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
 .PHONY: lint-workflow
@@ -312,6 +315,7 @@ help:
 	@echo 'lint-workflow  check the CI workflow; needs actionlint or micromamba'
 	@echo 'html           the manual for a browser, in build/html'
 	@echo 'install        DESTDIR= prefix= sbindir= libdir= ... are respected'
+	@echo 'dist           the source archive, in build/dist'
 	@echo 'deb            packages for this release of Debian or Ubuntu, in build/deb'
 	@echo 'rpm            build RPM packages in build/rpm; they have not been tested on RHEL'
 	@echo 'clean          remove build/'

@@ -1,6 +1,10 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Builds Debian and RPM packages from the working tree, in build/. Included by the top Makefile.
 
+.PHONY: dist
+dist:
+	$(Q)qdiskd/packages/dist.sh
+
 # $(call tree_copy,DIR): copy the source tree to DIR, so that the package is built in a clean tree.
 define tree_copy
 	$(Q)rm -rf $(1) && mkdir -p $(1)
