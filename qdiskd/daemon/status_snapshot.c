@@ -291,6 +291,7 @@ static void restart_fill(struct daemon *d)
 	if (d->pending.phase == PENDING_WAITING && d->pending.next.kind != RESTART_REEXEC)
 		(void)snprintf(s->restart, sizeof(s->restart), "%s", d->pending.setting);
 	s->restart_awaits = pending_awaited(d);
+	s->two_node = d->cs_config.two_node && strcmp(d->cs_config.model, "qdisk") == 0;
 	if (strcmp(s->reject_reason, d->reload.reject_reason) != 0)
 		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s",
 			       d->reload.reject_reason);

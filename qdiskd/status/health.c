@@ -412,6 +412,17 @@ static void find_disabled_device(struct problem_list *f)
 			"corosync may not start again with this corosync.conf");
 }
 
+/* "crm cluster remove" can set two_node. A running corosync only ignores the option. */
+static void find_two_node(struct problem_list *f)
+{
+	if (f->s->two_node)
+		add_problem(f, WARNING, "two-node",
+			    "run 'sed -i /two_node:/d /etc/corosync/corosync.conf' on every node, "
+			    "then 'corosync-cfgtool -R' on one",
+			    "corosync will refuse to start again, because corosync.conf has both "
+			    "two_node and a quorum device");
+}
+
 /* Return true if the first attempt to fence a node is in progress and has not taken too long
  * yet. */
 static bool first_attempt_in_time(const struct status_fencing *n, uint64_t now_ms)
@@ -765,7 +776,8 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (!known) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");
-	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || takeover_blocked(s)) {
+	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->two_node ||
+		   takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (s->unreadable_slots) {
 		qd_text_add(text, sizeof(text),
@@ -802,6 +814,7 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 	put_close(o, ']');
 	put_verdict(o, s, known, worst);
 	put_open(o, "problems", '[');
+	find_two_node(&f);
 	find_disabled_device(&f);
 	find_quorum(&f);
 	find_storage(&f);

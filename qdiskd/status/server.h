@@ -182,6 +182,7 @@ struct status_snapshot {
 	uint32_t maintenance_s;	   /* time left in the maintenance window; 0 if there is none */
 	char reject_reason
 		[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
+	bool two_node; /* corosync has reloaded quorum.two_node, with which it would not start */
 	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
 	char differs[QD_FINDING_LEN];	      /* settings that differ on other nodes; "" if none */
 	char restart[80];	/* the changed setting for which a restart is pending; "" if none */

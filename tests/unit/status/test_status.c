@@ -148,7 +148,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->vote = QD_VOTE_WITHDRAWN;
 	s->fence_result = QD_FENCE_UNDEFINED;
 	s->mark_voting = s->corosync.connected = s->corosync.quorate = false;
-	s->corosync.device_disabled = false;
+	s->corosync.device_disabled = s->two_node = false;
 	s->unused_slots_fail = s->storage.in_cib = true;
 	s->node_count = QD_NODE_MAX;
 	s->heuristic_count = QD_HEURISTICS_MAX;
