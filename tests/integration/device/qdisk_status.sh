@@ -40,8 +40,11 @@ get_fails() {
 	[ $? = "$1" ] && [ ! -s "$tmp/values" ]
 }
 
+# state_is STATE FILTER: the reply has this state if the jq filter is applied to a healthy status.
+state_is() { jq -c "$2" "$tmp/healthy" > "$tmp/status" && reply_has "State: *$1"; }
+
 for _ in {1..100}; do [ -S "$tmp/sock" ] || sleep 0.1; done
-plan 10
+plan 17
 check get_prints_one_line_per_key get_prints 'cast|true|2|' vote.state corosync.quorate corosync.quorum
 check get_separates_array_elements_by_spaces get_prints '1 2|n1 n2|' visible nodes.name
 check get_separates_members_by_commas get_prints '1,n1,true 2,n2,true|cast,1|' nodes.id,name,up vote.state,votes
@@ -52,6 +55,20 @@ check get_is_rejected_more_than_32_times get_fails 2 status -g{1..32}
 check reply_is_built_from_json_status reply_has 'Node ID: *[1-9]' 'State: *Connected' \
 	'Master: *[1-9]' 'LUN: */dev/[^",]*' \
 	'Vote: *cast, votes 1, reason the master counts on me, expired no, master_wins yes'
+check reply_begins_with_ok test "$(head -n 1 "$tmp/reply")" = OK
+"$BUILD/qdisk-tool" status --json --socket "$tmp/sock" > "$tmp/healthy"
+kill $daemon
+wait $daemon
+rm -f "$tmp/sock"
+"$BUILD/tests/device/status_daemon" "$tmp/sock" file "$tmp/status" &
+daemon=$!
+for _ in {1..300}; do state_is Connected . && break; sleep 0.1; done
+check state_is_connected_if_only_a_peer_lacks_the_disk state_is Connected '.node_id = 1 | .nodes[1].disk = "FAILS"'
+check state_is_disconnected_if_the_disk_fails state_is Disconnected '.node_id = 1 | .nodes[0].disk = "FAILS"'
+check state_is_disconnected_if_the_disk_hangs state_is Disconnected '.node_id = 2 | .nodes[1].disk = "HANGS"'
+check state_is_disconnected_in_outage_mode state_is Disconnected '.node_id = 1 | .nodes[1].disk = "?"'
+check state_is_disconnected_if_the_vote_has_expired state_is Disconnected '.vote.expired = true'
+check state_is_disconnected_without_corosync state_is Disconnected '.corosync.connected = false'
 kill $daemon
 wait $daemon
 check state_is_disconnected_without_a_daemon reply_has 'State: *Disconnected' 'Vote: *'
