@@ -211,7 +211,7 @@ lint-c:
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 lint-text:
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/*.sh qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 # Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
 .PHONY: lint-workflow
@@ -269,6 +269,7 @@ install: all
 	$(INSTALL) -m 644 qdiskd/packages/metrics/qdisk.rules.yml qdiskd/packages/metrics/qdisk-board.json \
 		$(DESTDIR)$(datadir)/qdisk/metrics
 	$(INSTALL) -D -m 755 qdiskd/packages/events/mail $(DESTDIR)$(datadir)/qdisk/events/mail
+	$(INSTALL) -D -m 644 qdiskd/packages/ansible/qdisk.yml $(DESTDIR)$(datadir)/qdisk/ansible/qdisk.yml
 	$(INSTALL) -d $(DESTDIR)/etc/qdisk/events.d
 	$(INSTALL) -D -m 644 qdiskd/packages/qdisk.logrotate $(DESTDIR)$(logrotatedir)/qdisk
 	for s in 3 5 7 8; do for m in man/*.$$s; do [ ! -e "$$m" ] || \

@@ -28,11 +28,17 @@ deb:
 	$(Q)ls $(deb_dir)/*.deb
 
 # pcs starts, stops and queries corosync-qdevice for any kind of quorum device, and Proxmox VE
-# queries its socket. These files provide the same interfaces for qdiskd.
+# queries its socket. These files make both work with qdiskd; see qdisk-pcs(8).
 .PHONY: install-pcs
 install-pcs:
-	$(INSTALL) -D -m 644 qdiskd/packages/pcs/corosync-qdevice.service $(DESTDIR)$(unitdir)/corosync-qdevice.service
-	$(INSTALL) -D -m 755 qdiskd/packages/pcs/corosync-qdevice-tool $(DESTDIR)$(sbindir)/corosync-qdevice-tool
+	$(INSTALL) -d $B/pcs
+	for f in qdisk-pcs qdisk-pcs.service corosync.service.conf corosync-qdevice.service.conf; do \
+		sed 's|/usr/libexec/qdisk|$(libexecdir)|; s|/usr/sbin/qdisk|$(sbindir)/qdisk|' \
+		qdiskd/packages/pcs/$$f >$B/pcs/$$f || exit; done
+	$(INSTALL) -D -m 755 $B/pcs/qdisk-pcs $(DESTDIR)$(sbindir)/qdisk-pcs
+	$(INSTALL) -D -m 644 $B/pcs/qdisk-pcs.service $(DESTDIR)$(unitdir)/qdisk-pcs.service
+	for u in corosync.service corosync-qdevice.service; do \
+		$(INSTALL) -D -m 644 $B/pcs/$$u.conf $(DESTDIR)$(unitdir)/$$u.d/qdisk.conf || exit; done
 	$(INSTALL) -m 644 qdiskd/packages/pcs/corosync-qdevice-status.socket $(DESTDIR)$(unitdir)
 	sed 's|/usr/libexec/qdisk|$(libexecdir)|' qdiskd/packages/pcs/corosync-qdevice-status@.service \
 		>$(DESTDIR)$(unitdir)/corosync-qdevice-status@.service

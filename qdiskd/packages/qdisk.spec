@@ -30,14 +30,14 @@ up a quorum disk; see qdisk-setup(7).
 %package pcs
 Summary:        Quorum disk for corosync 3 - pcs integration
 Requires:       %{name} = %{version}-%{release}
-Conflicts:      corosync-qdevice
+Requires:       corosync-qdevice
 BuildArch:      noarch
 
 %description pcs
 pcs manages every quorum device through the service corosync-qdevice and the
-program corosync-qdevice-tool. This package provides both for the quorum disk,
-so that pcs can start, stop and query qdiskd. It cannot be installed together
-with the real corosync-qdevice.
+program corosync-qdevice-tool. This package makes both work with a quorum
+disk, so that pcs can start and query qdiskd. A cluster that uses a qnetd
+server is not affected.
 
 %package -n libcman3
 Summary:        CMAN client library for corosync 3
@@ -91,16 +91,9 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %systemd_postun qdiskd.service
 [ $1 -ne 0 ] || semanage fcontext -d %{_sbindir}/qdiskd 2>/dev/null || :
 
-%post pcs
-%systemd_post corosync-qdevice.service
-
-# Only disable corosync-qdevice.service. Stopping it would also stop qdiskd.
+# systemd's own file triggers reload the units that this package extends.
 %preun pcs
-[ $1 -ne 0 ] || systemctl --no-reload disable corosync-qdevice.service || :
 %systemd_preun corosync-qdevice-status.socket
-
-%postun pcs
-%systemd_postun corosync-qdevice.service
 
 %files
 %license LICENSE
@@ -132,9 +125,9 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %{_mandir}/man8/qdisk*.8*
 
 %files pcs
-%{_unitdir}/corosync-qdevice*
-%{_sbindir}/corosync-qdevice-tool
-%{_mandir}/man8/corosync-qdevice-tool.8*
+%{_unitdir}/corosync*
+%{_unitdir}/qdisk-pcs.service
+%{_sbindir}/qdisk-pcs
 
 %files -n libcman3
 %license LICENSE

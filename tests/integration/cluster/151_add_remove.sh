@@ -16,7 +16,7 @@ manager_is() {
 	node_exec 1 rm -f /usr/sbin/{crm,pcs} /usr/bin/{crm,pcs} /var/lib/pcsd/known-hosts
 	[ "$1" = none ] || node_exec 1 install -m 755 "$RIG_DIR/manager_stand_in" "/usr/sbin/$1"
 	[ "$1" != pcs ] || node_exec 1 sh -c 'mkdir -p /var/lib/pcsd; echo x > /var/lib/pcsd/known-hosts
-		ln -sf /bin/true /usr/sbin/corosync-qdevice-tool'
+		ln -sf /bin/true /usr/sbin/qdisk-pcs'
 }
 
 # pair_starts [LINE]: boot a pair without a quorum disk, with this extra line in its quorum section.
@@ -201,6 +201,16 @@ status_reports_device_that_corosync_has_disabled() {
 	await 15 two_agree
 }
 
+reports_two_node() { status_is "$1" '"\(any(.problems[]; .name == "two-node")) \(.safe)"' "$2"; }
+status_reports_two_node_beside_the_device() {
+	local n
+	reload_with '/two_node:/d; s/^quorum {/&\n\ttwo_node: 1/'
+	for n in 1 2; do await 15 reports_two_node $n 'true false'; done
+	reload_with '/two_node:/d'
+	for n in 1 2; do await 15 reports_two_node $n 'false true'; done
+	await 15 two_agree
+}
+
 # These two numbers are valid with the disk. Without it, expected_votes would be too high.
 remove_is_rolled_back_and_then_succeeds() {	# FAILING_COMMAND
 	reload_with 's/^quorum {/&\n\texpected_votes: 3/; s/model: qdisk/&\n\t\tvotes: 1/'
@@ -329,6 +339,7 @@ scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
 scenario add_rolls_back_when_interrupted
 scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
 scenario status_reports_device_that_corosync_has_disabled
+scenario status_reports_two_node_beside_the_device
 scenario remove_with_crmsh_rolls_back_or_removes_expected_votes
 scenario add_with_pcs_removes_expected_votes
 scenario add_enables_early_fencing_and_removes_delays

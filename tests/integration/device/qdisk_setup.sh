@@ -417,7 +417,7 @@ cluster_runs() {	# MANAGER
 		'runtime.members.1.status (str) = joined' 'runtime.members.2.status (str) = joined' \
 		'runtime.config.totem.token (u32) = 3000' > "$tmp/map"
 	printf '#!/bin/sh\n[ "$1" != -g ] || shift\ngrep -F "$1" %s\n' "$tmp/map" > "$tmp/bin/corosync-cmapctl"
-	printf '#!/bin/sh\necho "${0##*/} $*" >> %s\n' "$tmp/services" | tee "$tmp/bin/pcs" "$tmp/bin/corosync-qdevice-tool" > "$tmp/bin/crm"
+	printf '#!/bin/sh\necho "${0##*/} $*" >> %s\n' "$tmp/services" | tee "$tmp/bin/pcs" "$tmp/bin/qdisk-pcs" > "$tmp/bin/crm"
 	chmod 755 "$tmp/bin"/*
 	case $1 in
 	pcs) echo x > "$tmp/n1/lib/pcsd/known-hosts" ;;

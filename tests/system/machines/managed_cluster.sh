@@ -21,7 +21,7 @@ packages() {
 	local n
 	for n in 1 2; do
 		power_agent $n secret
-		cp "$debs"/qdisk_*.deb "$debs"/qdisk-pcs_*.deb "$M/n$n/upper/root/"
+		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice}_*.deb "$M/n$n/upper/root/"
 	done
 	machine_on 1 && machine_on 2 || return 1
 	for n in 1 2; do
@@ -75,8 +75,7 @@ step quorum_disk_is_added page "Adding the quorum disk"
 step quorum_disk_votes await by_the_disk
 check pcs_shows_quorum_disk_status page "Showing the status with pcs"
 status_socket() {
-	machine 1 systemctl start corosync-qdevice-status.socket &&
-		machine 1 python3 -c 'import socket
+	machine 1 python3 -c 'import socket
 s = socket.socket(socket.AF_UNIX)
 s.connect("/run/corosync-qdevice/corosync-qdevice.sock")
 s.sendall(b"status verbose\n")
