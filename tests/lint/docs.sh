@@ -408,10 +408,18 @@ if command -v systemd-analyze >/dev/null; then
 	# The exposure score, out of 100, is 87 without the unit's restrictions and 80 with them.
 	exposure=$(timeout 30 systemd-analyze security --offline=true --threshold=80 --no-pager $unit 2>&1) && exposure=
 	printf '%s' "$exposure" | none unit_exposure_is_bounded
+	for f in qdiskd/qdisk-*.service qdiskd/packages/{metrics,pcs}/*.service; do
+		cp "$f" "$dir/unit/auxiliary.service"
+		timeout 30 systemd-analyze security --offline=true --threshold=30 "$dir/unit/auxiliary.service" \
+			>"$dir/exposure" 2>&1 || echo "$f: $(tail -n 1 "$dir/exposure")"
+	done | none auxiliary_units_are_confined
 else
 	skip unit_is_accepted_by_systemd "systemd-analyze is not installed"
 	skip unit_exposure_is_bounded "systemd-analyze is not installed"
+	skip auxiliary_units_are_confined "systemd-analyze is not installed"
 fi
+# A service that a target wants would start corosync at boot, even after "pcs cluster disable".
+grep -E '^(Wanted|Required)By=.*\.target' qdiskd/*.service qdiskd/packages/pcs/* | none no_unit_starts_corosync_at_boot
 
 # ---- Capabilities ----
 
