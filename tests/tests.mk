@@ -97,7 +97,7 @@ check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(so
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
 	discover probe host texts liveness_msg cpg data
 check_fuzz := tests/fuzz/smoke.sh
-check_elsewhere := tests/system/machines/rpm.sh tests/sim/processors.sh
+check_elsewhere := tests/system/machines/dist.sh tests/system/machines/rpm.sh tests/sim/processors.sh
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so no other test may run beside them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,nvme_gfs2 nfs san scsi mpath)
@@ -141,6 +141,10 @@ check-whole: tests fuzz-programs
 		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_cluster)
 check-unit: $(unit_programs) all
 	$(Q)$(run) $(pairs) $(check_unit) $(check_text)
+# The package builds run this target, which needs only cmocka in addition to the build dependencies.
+.PHONY: check-build
+check-build: $(unit_programs) all
+	$(Q)$(run) $(pairs) $(unit_programs)
 check-sim: $T/sim $T/model $T/explore
 	$(Q)$(run) $(check_sim)
 check-mutants: $T/sim $T/explore all $(unit_programs)
@@ -207,6 +211,7 @@ soak: all $(helpers) soak-model soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/integration/cluster/1[5-8]0_*.sh)"
+	$(Q)$(MAKE) --no-print-directory check-reproducible
 	$(Q)$(MAKE) --no-print-directory check-debian13
 	$(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
 	$(Q)$(MAKE) --no-print-directory check-debian12
@@ -221,11 +226,24 @@ check-debian12 check-debian13:
 	$(Q)$(as_root) tests/system/machines/build.sh $$RELEASE
 	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh pcs_habits.sh ordinary_days.sh)
 
-# Build and install the Debian 13 package, and start it once. This takes two minutes.
+# Build and install the Debian 13 package, and start it once. This takes a few minutes.
 .PHONY: check-package13
 check-package13:
 	$(Q)tests/lib/tools/packages.sh --machines
 	$(Q)$(as_root) tests/system/machines/starts_once.sh trixie
+
+# Build the Debian and RPM packages twice, and compare them.
+.PHONY: check-reproducible
+check-reproducible:
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)tests/lib/tools/packages.sh --deb
+	$(Q)$(run) -t 3600 tests/system/machines/reproducible.sh
+
+# Build the programs with the compiler version and the C library of RHEL 9. This needs micromamba.
+.PHONY: check-el9
+check-el9:
+	$(Q)tests/lib/tools/packages.sh --demo
+	$(Q)tests/system/machines/el9.sh
 
 # Check that a service survives every fault that it survives without a quorum disk. See
 # tests/integration/service/service.sh.

@@ -1,28 +1,34 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# Builds Debian and RPM packages from the working tree, in build/. Included by the top Makefile.
+# Builds the source archive, and Debian and RPM packages from that archive; see the README in this
+# directory. Included by the top Makefile.
 
 .PHONY: dist
 dist:
 	$(Q)qdiskd/packages/dist.sh
 
-# $(call tree_copy,DIR): copy the source tree to DIR, so that the package is built in a clean tree.
-define tree_copy
-	$(Q)rm -rf $(1) && mkdir -p $(1)
-	$(Q)tar -c --exclude=./build --exclude=./.git . | tar -x -C $(1)
-endef
+# These variables describe the archive, so they are valid only in recipes that depend on dist.
+dist_archive = $(shell echo build/dist/qdisk-*.tar.gz)
+dist_time = $(word 3,$(shell tar -xOf $(dist_archive) --wildcards '*/packages/MANIFEST' | sed -n 1p))
+package_version = $(dist_archive:build/dist/qdisk-%.tar.gz=%)
+# The environment of a package build, which is independent of the caller's clock and locale.
+package_env = env -u MAKEFLAGS -u MAKELEVEL LC_ALL=C.UTF-8 TZ=UTC0 SOURCE_DATE_EPOCH=$(dist_time)
+# $(call fill_in,VERSION,DATE_FORMAT): a sed command that completes a changelog or a spec file.
+fill_in = sed "s/@VERSION@/$(1)/; s/@DATE@/$$(LC_ALL=C date -u -d @$(dist_time) $(2))/"
 
 # The package version includes the distribution's release, so that a distribution upgrade also
 # installs the package that was built for the new release.
-.PHONY: deb
+.PHONY: deb deb-build
 deb_dir := build/deb
 deb:
 	$(Q)tests/lib/tools/packages.sh --deb
-	$(call tree_copy,$(deb_dir)/qdisk)
-	$(Q)rm -f $(deb_dir)/*.deb
-	$(Q)cp -r qdiskd/packages/debian $(deb_dir)/qdisk/debian
-	$(Q). /etc/os-release; sed -i "s/@VERSION@/$(VERSION)~$$ID$$VERSION_ID/; s/@DATE@/$$(date -R)/" \
-		$(deb_dir)/qdisk/debian/changelog
-	$(Q)cd $(deb_dir)/qdisk && env -u MAKEFLAGS -u MAKELEVEL dpkg-buildpackage -us -uc -b >../build.log 2>&1 || \
+	$(Q)umask 022 && $(MAKE) --no-print-directory deb-build
+deb-build: dist
+	$(Q)rm -rf $(deb_dir) && mkdir -p $(deb_dir)/qdisk
+	$(Q)tar -xf $(dist_archive) -C $(deb_dir)/qdisk --strip-components=1
+	$(Q)cp -r $(deb_dir)/qdisk/qdiskd/packages/debian $(deb_dir)/qdisk/debian
+	$(Q). /etc/os-release; $(call fill_in,$(package_version)~$$ID$$VERSION_ID,-R) -i $(deb_dir)/qdisk/debian/changelog
+	@echo 'Building the packages, which takes a few minutes. The log is $(deb_dir)/build.log.'
+	$(Q)cd $(deb_dir)/qdisk && $(package_env) dpkg-buildpackage -us -uc -b >../build.log 2>&1 || \
 		{ tail -n 30 ../build.log; exit 1; }
 	$(Q)rm -rf $(deb_dir)/qdisk
 	$(Q)ls $(deb_dir)/*.deb
@@ -44,19 +50,23 @@ install-pcs:
 		>$(DESTDIR)$(unitdir)/corosync-qdevice-status@.service
 	$(INSTALL) -D -m 755 qdiskd/packages/pcs/qdisk-status $(DESTDIR)$(libexecdir)/qdisk-status
 
-# On Debian, rpmbuild has neither systemd's macros nor a database of installed packages, so the
-# macros are defined here and the dependency check is skipped.
 .PHONY: rpm
 rpm_dir := $(CURDIR)/build/rpm
-rpm:
-	$(call tree_copy,$(rpm_dir)/qdisk-$(VERSION))
-	$(Q)mkdir -p $(rpm_dir)/SOURCES $(rpm_dir)/SPECS
-	$(Q)tar -C $(rpm_dir) -czf $(rpm_dir)/SOURCES/qdisk-$(VERSION).tar.gz qdisk-$(VERSION)
-	$(Q)rm -r $(rpm_dir)/qdisk-$(VERSION)
-	$(Q)sed "s/@VERSION@/$(VERSION)/; s/@DATE@/$$(LC_ALL=C date '+%a %b %d %Y')/" qdiskd/packages/qdisk.spec \
-		>$(rpm_dir)/SPECS/qdisk.spec
-	$(Q)env -u MAKEFLAGS -u MAKELEVEL rpmbuild -bb --define '_topdir $(rpm_dir)' \
-		$(if $(wildcard /etc/debian_version),--nodeps --define '_unitdir /usr/lib/systemd/system' \
-		--define 'systemd_post() :' --define 'systemd_preun() :' --define 'systemd_postun() :') \
-		$(rpm_dir)/SPECS/qdisk.spec >$(rpm_dir)/build.log 2>&1 || { tail -n 30 $(rpm_dir)/build.log; exit 1; }
+rpmbuild := rpmbuild --define '_topdir $(rpm_dir)' --define '_buildhost reproducible' \
+	--define 'use_source_date_epoch_as_buildtime 1' --define 'clamp_mtime_to_source_date_epoch 1'
+# On Debian, rpmbuild has neither systemd's macros nor a database of installed packages, so the
+# macros are defined here and the dependency check is skipped. Nor does it remove the build
+# directory from the debug information.
+ifneq ($(wildcard /etc/debian_version),)
+  rpmbuild := CPPFLAGS=-ffile-prefix-map=$(rpm_dir)/BUILD=. $(rpmbuild) --nodeps \
+	--define '_unitdir /usr/lib/systemd/system' \
+	--define 'systemd_post() :' --define 'systemd_preun() :' --define 'systemd_postun() :'
+endif
+rpm: dist
+	$(Q)rm -rf $(rpm_dir) && mkdir -p $(rpm_dir)/SOURCES $(rpm_dir)/SPECS
+	$(Q)cp $(dist_archive) $(rpm_dir)/SOURCES
+	$(Q)$(call fill_in,$(package_version),'+%a %b %d %Y') qdiskd/packages/qdisk.spec >$(rpm_dir)/SPECS/qdisk.spec
+	@echo 'Building the packages, which takes a few minutes. The log is build/rpm/build.log.'
+	$(Q)$(package_env) $(rpmbuild) $(RPMBUILD_FLAGS) -bb $(rpm_dir)/SPECS/qdisk.spec >$(rpm_dir)/build.log 2>&1 || \
+		{ tail -n 30 $(rpm_dir)/build.log; exit 1; }
 	$(Q)ls $(rpm_dir)/RPMS/*/*.rpm

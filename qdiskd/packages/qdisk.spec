@@ -1,18 +1,29 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# `make rpm` builds this on Debian. The resulting packages have never been tested on RHEL.
+# These packages have been built only on Debian. They have never been built or run on a real RHEL.
+
+# The code is tested without link-time optimization, so it is shipped without it.
+%global _lto_cflags %{nil}
+%global settings libdir=%{_libdir} unitdir=%{_unitdir} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" V=1
+
 Name:           qdisk
 Version:        @VERSION@
 Release:        1%{?dist}
 Summary:        Quorum disk for corosync 3
 License:        BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
-BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel libqb-devel
+BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel >= 3.1 libqb-devel
 BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel zlib-devel openssl-devel
-Requires:       corosync >= 3.0
+# The unit tests need these.
+BuildRequires:  libcmocka-devel util-linux
+Requires:       corosync >= 3.1
 Requires:       diffutils
+Requires:       findutils
+Requires:       gawk
 Requires:       iproute
 Requires:       iputils
 Requires:       logrotate
+Requires:       tar
+Requires:       util-linux
 Requires(post): policycoreutils-python-utils
 Requires(postun): policycoreutils-python-utils
 Recommends:     fence-agents-ipmilan
@@ -68,12 +79,15 @@ with cluster.conf, corosync 3 and the quorum disk.
 %setup -q
 
 %build
-%make_build libdir=%{_libdir} unitdir=%{_unitdir} CFLAGS="%{optflags}" V=1
+%make_build %{settings}
 
 %install
-%make_install install-pcs libdir=%{_libdir} unitdir=%{_unitdir} CFLAGS="%{optflags}"
+%make_install install-pcs %{settings}
 chmod 755 %{buildroot}%{_libdir}/libcman.so.3.0	# rpm generates Provides only for executable files
 install -d %{buildroot}%{_sysconfdir}/cluster %{buildroot}%{_localstatedir}/log/cluster %{buildroot}%{_localstatedir}/lib/qdisk
+
+%check
+%make_build check-build %{settings}
 
 %post
 # RHEL's SELinux policy still labels this path as CMAN's qdiskd, which is not allowed to connect to
@@ -97,7 +111,7 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 
 %files
 %license LICENSE
-%doc README
+%doc README qdiskd/NEWS
 %attr(0700,root,root) %dir %{_sysconfdir}/cluster
 %dir %{_sysconfdir}/qdisk
 %dir %{_sysconfdir}/qdisk/events.d
@@ -150,4 +164,4 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 
 %changelog
 * @DATE@ the qdisk authors <maintainers@qdisk.invalid> - @VERSION@-1
-- Built from the source tree.
+- The file NEWS in the package qdisk lists the changes.

@@ -33,16 +33,20 @@ ipmitool openipmi sbd busybox nftables logrotate clang libclang-rt-dev qemu-syst
 grep -q '^VERSION_ID="1[0-2]"' /etc/os-release ||
 	test=$(echo "$test" | sed 's/fence-agents/fence-agents-ipmilan fence-agents-dummy/')
 
+# `make dist` needs git only in a clone.
+git=
+[ ! -e "$(dirname "$0")/../../../.git" ] || git=git
+
 case ${1:-} in
 --build) want=$build ;;
---deb) want="$build build-essential debhelper" ;;
---machines) want="mmdebstrap iproute2 util-linux mount" ;;
+--deb) want="$build build-essential debhelper libcmocka-dev $git" ;;
+--machines) want="$git mmdebstrap iproute2 util-linux mount" ;;
 --html) want=mandoc ;;
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
 --lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
 --coverage) want="$test llvm acl" ;;
---all) want="$test systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
+--all) want="$test git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
 *) want=$test ;;
 esac
 

@@ -22,8 +22,7 @@ mount --make-rslave "$at/dev"
 inside() { chroot "$at" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive "$@"; }
 
 rm -rf "$at/src"
-mkdir "$at/src"
-tar -c --exclude=./build --exclude=./.git . | tar -x -C "$at/src"
+sources_unpack "$at"
 # Install the build dependencies again only if debian/control has changed.
 cmp -s qdiskd/packages/debian/control "$tools/ready" || {
 	cp /etc/resolv.conf "$at/etc/resolv.conf"
@@ -40,10 +39,11 @@ cmp -s qdiskd/packages/debian/control "$tools/ready" || {
 		(cd /var/cache && rm -f corosync-qdevice_*.deb && apt-get -q download corosync-qdevice)
 		$get install build-essential fakeroot lintian
 		$get build-dep ./
+		tests/lib/tools/packages.sh --deb
 		rm -r debian'
 	cp qdiskd/packages/debian/control "$tools/ready"
 } > "$dir/$release.tools.log" 2>&1 || { tail -n 30 "$dir/$release.tools.log" >&2; exit 1; }
-inside sh -c 'cd /src && make deb && lintian --allow-root --fail-on error,warning build/deb/*.changes' \
+inside runuser -u nobody -- sh -c 'cd /src && make deb && lintian --fail-on error,warning build/deb/*.changes' \
 	> "$dir/$release.build.log" 2>&1 || { tail -n 30 "$dir/$release.build.log" >&2; exit 1; }
 rm -rf "$dir/$release.deb"
 mkdir "$dir/$release.deb"

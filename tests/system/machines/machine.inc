@@ -59,6 +59,13 @@ root_add() (
 	[ -e "$layer/ready" ]
 )
 
+# sources_unpack ROOT: create the source archive, and unpack it in ROOT/src for the user "nobody".
+sources_unpack() {
+	local archive
+	archive=$(qdiskd/packages/dist.sh) && mkdir "$1/src" &&
+		tar -xf "$archive" -C "$1/src" --strip-components=1 && chown -R nobody: "$1/src"
+}
+
 # machines_begin ROOT: create the network switch and the quorum disk. $M is the working directory.
 # Everything is removed when the script exits.
 machines_begin() {

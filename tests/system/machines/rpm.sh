@@ -18,7 +18,9 @@ files() {
 }
 
 has_what_is_installed() {
-	make rpm > "$dir/log" 2>&1 || { sed 's/^/# /' "$dir/log"; return 1; }
+	# Optimization does not affect the file lists, and starts_once.sh runs the unit tests.
+	make rpm RPMBUILD_FLAGS="--nocheck --define 'optflags -O0'" > "$dir/log" 2>&1 ||
+		{ sed 's/^/# /' "$dir/log"; return 1; }
 	for package in build/rpm/RPMS/*/*.rpm; do
 		rpm2cpio "$package" | (mkdir -p "$dir/rpm" && cd "$dir/rpm" && cpio -idm --quiet) || return
 	done

@@ -5,7 +5,7 @@
 # release and installs them on a fresh machine. The daemon must start with that release's corosync,
 # keep running through an upgrade, and stop when the package is removed. Needs root. Prints TAP.
 #
-# The test takes two minutes, mostly for apt, and caches nothing. "make check-debian13" runs the
+# The test takes a few minutes and caches nothing. "make check-debian13" runs the
 # other package tests.
 set -u -o pipefail
 cd "$(dirname "$0")/../../.." || exit 99
@@ -29,16 +29,18 @@ step() { check "$@"; [ "$tap_failed" = 0 ] || { tap_done; exit 1; }; }
 # inside ROOT COMMAND
 inside() { chroot "$1" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive sh -ec "$2"; }
 
-# Build with the README's commands. The build dependencies go into an overlay layer on the root.
+# Build from the source archive, as an ordinary user. The build dependencies go into an overlay layer
+# on the root.
 build() {
 	mount -t overlay build -o "lowerdir=$clean,upperdir=$at/upper,workdir=$at/work" "$tools" &&
-		mount -t proc proc "$tools/proc" && mkdir "$tools/src" &&
-		tar -c --exclude=./build --exclude=./.git . | tar -x -C "$tools/src" || return 1
+		mount -t proc proc "$tools/proc" && sources_unpack "$tools" || return 1
 	cp /etc/resolv.conf "$tools/etc/resolv.conf"
 	echo force-unsafe-io > "$tools/etc/dpkg/dpkg.cfg.d/unsafe"
 	inside "$tools" "apt-get update; apt-get install -y make
-		cd /src; DEB_BUILD_OPTIONS='parallel=$(nproc) noautodbgsym' make deb"
+		cd /src; tests/lib/tools/packages.sh --deb
+		DEB_BUILD_OPTIONS='parallel=$(nproc) noautodbgsym' runuser -u nobody make deb"
 }
+unit_tests_ran() { grep -E '^[1-9][0-9]* passed, 0 failed' "$tools/src/build/deb/build.log" | sed 's/^/# /'; }
 installed() {
 	cp "$tools"/src/build/deb/qdisk_*.deb "$clean/root/" && umount -R "$tools" &&
 		inside "$clean" 'apt-get install -y --no-install-recommends /root/qdisk_*.deb' && machines_begin "$clean" || return 1
@@ -106,6 +108,7 @@ pacemaker_waits() {
 
 step "root_of_$release" quiet root_make "$release" "$clean"
 step packages_are_built_on_a_bare_system quiet build
+step package_build_runs_the_unit_tests unit_tests_ran
 step package_is_installed quiet installed
 step daemon_starts quiet starts
 unit_is_silent() { ! machine 1 journalctl -u qdiskd | grep 'unset environment'; }
