@@ -69,13 +69,14 @@ void log_teardown(void)
 
 	log_done();
 	(void)close(syslogd);
+	/* A writer that is still starting would create the log file again. */
+	while (waitpid(-1, NULL, 0) > 0)
+		;
 	(void)unlink(syslog_path);
 	(void)unlink(file_path);
 	(void)unlink(dump_path);
 	(void)snprintf(dir, sizeof(dir), "%s/log", work_dir);
 	(void)rmdir(dir);
-	while (waitpid(-1, NULL, 0) > 0)
-		;
 }
 
 const char *file_text(const char *needle)
