@@ -202,9 +202,10 @@ lint-run: lint-format lint-c lint-text lint-sanitize
 lint-format:
 	$(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
 c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
+# The tests reuse gcc's objects. Unlike gcc, clang finds the same warnings without optimization.
 lint-c:
-	$(Q)$(MAKE) --no-print-directory -j $(cores) B=build/gcc CC=gcc WERROR=1 tests >/dev/null
-	$(Q)$(MAKE) --no-print-directory -j $(cores) B=build/clang CC=clang WERROR=1 tests >/dev/null
+	$(Q)$(MAKE) --no-print-directory -j $(cores) --always-make CC=gcc WERROR=1 tests >/dev/null
+	$(Q)$(MAKE) --no-print-directory -j $(cores) B=build/clang CC=clang CFLAGS=-O0 WERROR=1 tests >/dev/null
 	$(Q)cppcheck -j $(cores) --quiet --std=c11 --error-exitcode=1 --inline-suppr \
 		--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE \
 		$(c_files)
@@ -219,9 +220,10 @@ lint-workflow: export PATH := $(PATH):$(CURDIR)/build/actionlint/bin
 lint-workflow:
 	$(Q)command -v actionlint >/dev/null || micromamba create -q -y -p $(CURDIR)/build/actionlint -c conda-forge actionlint
 	$(Q)actionlint .github/workflows/*.yml
+sanitize_cflags := CFLAGS='-O1 -g1'
 lint-sanitize:
-	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined tests >/dev/null
-	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined check-unit check-sim
+	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined $(sanitize_cflags) tests >/dev/null
+	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined $(sanitize_cflags) check-unit check-sim
 
 # ---- The manual as HTML ----
 
