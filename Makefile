@@ -194,17 +194,21 @@ bench-cycle: all $(helpers) $T/sim
 
 # ---- Lint: two compilers with warnings as errors, static analyzers, sanitizers ----
 
-.PHONY: lint lint-run lint-format lint-c lint-text lint-sanitize
+.PHONY: lint lint-run lint-gcc lint-static lint-sanitize-build lint-format lint-c lint-text lint-sanitize
 lint:
 	$(Q)tests/lib/tools/packages.sh --lint
 	$(Q)$(MAKE) --no-print-directory lint-run
-lint-run: lint-format lint-c lint-text lint-sanitize
+lint-run: lint-gcc lint-static lint-sanitize
+# These parts have no time limits and leave the default build alone, so tests can run beside them.
+lint-static: lint-format lint-c lint-text lint-sanitize-build
 lint-format:
 	$(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
 c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
-# The tests reuse gcc's objects. Unlike gcc, clang finds the same warnings without optimization.
-lint-c:
+# The tests reuse these objects.
+lint-gcc:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) --always-make CC=gcc WERROR=1 tests >/dev/null
+# Unlike gcc, clang finds the same warnings without optimization.
+lint-c:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) B=build/clang CC=clang CFLAGS=-O0 WERROR=1 tests >/dev/null
 	$(Q)cppcheck -j $(cores) --quiet --std=c11 --error-exitcode=1 --inline-suppr \
 		--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE \
@@ -221,8 +225,9 @@ lint-workflow:
 	$(Q)command -v actionlint >/dev/null || micromamba create -q -y -p $(CURDIR)/build/actionlint -c conda-forge actionlint
 	$(Q)actionlint .github/workflows/*.yml
 sanitize_cflags := CFLAGS='-O1 -g1'
-lint-sanitize:
+lint-sanitize-build:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined $(sanitize_cflags) tests >/dev/null
+lint-sanitize: lint-sanitize-build
 	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined $(sanitize_cflags) check-unit check-sim
 
 # ---- The manual as HTML ----
