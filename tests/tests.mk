@@ -135,7 +135,7 @@ check-short: tests-short
 	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) \
 		$(check_promises) $(check_heuristics) $(check_device)
 check-whole: tests fuzz-programs
-	$(Q)$(as_root) VM_SCRIPTS="$(check_storage_rotated)" VM_SEED=$(VM_SEED) \
+	$(Q)$(as_root) VM_SCRIPTS="$(check_storage_rotated)" VM_SEED=$(VM_SEED) MUTANTS_ONE_IN=3 \
 		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
 		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
 		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_cluster)
@@ -203,7 +203,7 @@ random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN)
 .PHONY: random soak soak-vm rounds everyday
 random: all $(helpers)
 	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) $(random)
-soak: all $(helpers) soak-model soak-sim soak-memory soak-cman soak-vm explore
+soak: all $(helpers) check-mutants soak-model soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) RANDOM_SECONDS=1800 $(random)
 	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/149_changes.sh
 	$(Q)$(as_root) tests/lib/tools/days 20

@@ -39,6 +39,8 @@
 # Environment: BUILD  the directory with the simulator's objects (default build/)
 #              CC     the compiler (default gcc)
 #              JOBS   the number of mutants to test in parallel (default: the number of processors)
+#              MUTANTS_ONE_IN  run only one in so many mutants; the others must still apply
+#              SEED   selects that sample (default: random)
 set -u
 export LC_ALL=C QDISK_REBOOT=deny
 cd "$(dirname "$0")/../../.." || exit 99
@@ -147,6 +149,21 @@ trace() {
 	cat "$out/$1/run"
 }
 
+# applies NAME: succeed if the lines that the mutant changes still exist.
+applies() {
+	rm -rf "$out/applies" && mkdir -p "$out/applies" &&
+		sed -n 's/^@@ //p' "${MUTANT_FILES[@]}" | sort -u | xargs cp --parents -t "$out/applies" &&
+		mutate "$1" "$out/applies" >/dev/null
+}
+
+# sample SEED: print the mutants to run. One that no longer applies is always included, and fails.
+sample() {
+	local name index=$1
+	for name in $(all); do
+		if [ $((index++ % ${MUTANTS_ONE_IN:-1})) = 0 ] || ! applies "$name"; then echo "$name"; fi
+	done
+}
+
 case ${1:-} in
 --one) one "$2"; exit ;;
 --table) table; exit ;;
@@ -154,7 +171,9 @@ case ${1:-} in
 --build) build "$2" && echo "$out/$2/sim"; exit ;;
 esac
 if [ $# -eq 0 ]; then
-	mapfile -t names < <(all)
+	seed=${SEED:-$RANDOM}
+	[ -z "${MUTANTS_ONE_IN:-}" ] || echo "# SEED=$seed selects one in $MUTANTS_ONE_IN mutants"
+	mapfile -t names < <(sample "$seed")
 else
 	names=("$@")
 fi
