@@ -100,7 +100,7 @@ check_fuzz := tests/fuzz/smoke.sh
 check_elsewhere := tests/system/machines/dist.sh tests/system/machines/rpm.sh tests/sim/processors.sh
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so no other test may run beside them.
-check_storage := $(patsubst %,tests/system/vm/%.sh,nvme_gfs2 nfs san scsi mpath)
+check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath nvme_gfs2)
 # check-all runs a part of one of these. Add the other two once soak-vm has passed.
 check_storage_rotated := $(filter-out %/nvme_gfs2.sh %/nfs.sh,$(check_storage))
 check_everyday := tests/integration/transient_faults/everyday.sh
@@ -265,13 +265,9 @@ soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
 
 # Run all scenarios that need a real kernel, in emulated virtual machines. They check that a node
 # self-fences or is reset whatever hangs, and how it handles storage failures.
-#
-# nvme_gfs2.sh has the shortest timeouts and runs alone. Then vm.sh and san.sh, which mostly wait,
-# run beside the other scripts. Those take turns by themselves; see lab_begin in lab.inc.
-soak_vm := $(firstword $(check_storage)) -j 3 $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath vm)
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
-	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(soak_vm)
+	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(check_vm) $(check_storage)
 
 # Check libcman and its client programs for memory errors. First run the tests that do not depend on
 # speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were
