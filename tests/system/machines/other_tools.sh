@@ -1,0 +1,221 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck disable=SC2317	# called by name
+# other_tools.sh [migration | creation]: the packages work with the real corosync-qdevice, pcs, crmsh
+# and Ansible, and the confined systemd units do their jobs. By default, both parts run. Needs root.
+# Prints TAP.
+#
+# Environment: RELEASE  Debian release (default trixie); run build.sh for it first
+set -u -o pipefail
+cd "$(dirname "$0")/../../.." || exit 99
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
+# shellcheck source=tests/system/machines/machine.inc
+. tests/system/machines/machine.inc
+# shellcheck source=tests/system/machines/power.inc
+. tests/system/machines/power.inc
+machines_or_skip ansible pcs crmsh openssh-server sudo ansible-core python3-apt corosync-qdevice corosync-qnetd
+
+# typed NODE COMMANDS: run the commands until one fails, and show their output. It is kept for "said".
+typed() {
+	diag "n$1# ${2//$'\n'/;}"
+	machine "$1" timeout 600 sh -ec "$2" < /dev/null 2>&1 | tee "$M/said" | sed '/^$/d; s/^/#     /'
+}
+on_both() { typed 1 "$1" && typed 2 "$1"; }
+said() { grep -qE "$1" "$M/said"; }
+unit_is() { [ "$(machine "$1" systemctl is-active "$2")" = "$3" ]; }
+main_pids() { machine 1 systemctl show -P MainPID "$1" && machine 2 systemctl show -P MainPID "$1"; }
+
+# step NAME COMMAND...: a check on which the following ones depend.
+step() {
+	local failed=$tap_failed
+	check "$@"
+	[ "$tap_failed" != "$failed" ] || return 0
+	on_both 'journalctl -n 50 --no-hostname; qdisk-tool status || :'
+	tap_done
+	exit 1
+}
+
+# Boot two new machines with a blank quorum disk. n1 is also the Ansible controller.
+machines_prepare() {
+	local n
+	for n in 1 2; do machine_off $n; done
+	rm -rf "$M"/n[12]
+	dd if=/dev/zero of="$M_LUN" bs=1M count=4 oflag=direct status=none || return 1
+	for n in 1 2; do
+		power_agent $n secret
+		cp "$debs"/qdisk{,-pcs}_*.deb "$M/n$n/upper/root/" && machine_on $n || return 1
+	done
+	on_both 'printf "127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts; systemctl start ssh' &&
+		machine 1 sh -ec 'cd /root; ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519
+			cp .ssh/id_ed25519.pub .ssh/authorized_keys
+			echo "StrictHostKeyChecking no" > .ssh/config; tar -c .ssh' | machine 2 tar -C /root -x
+}
+
+# device_is NODE MODEL STATE: the real corosync-qdevice-tool reports this.
+device_is() {
+	machine "$1" corosync-qdevice-tool -sv > "$M/said" 2>&1 && said "^Model:\s*$2$" && said "^State:\s*$3$"
+}
+
+# inventory_install SECTION: give n1 the inventory from this section of qdisk-setup(7).
+inventory_install() {
+	sed -n "/^\.Ss $1/,/^\.Ed/p" man/qdisk-setup.7 | sed '1,/^\.Bd/d; $d; s|mapper/||' |
+		machine 1 sh -c 'cat > /root/inventory.yml'
+}
+
+# playbook_changes N1 N2: the playbook succeeds, and reports this many changes on the two nodes.
+playbook_changes() {
+	typed 1 'ANSIBLE_PIPELINING=1 ansible-playbook -i /root/inventory.yml /usr/share/qdisk/ansible/qdisk.yml \
+		-e vault_code=7KQ2M-X9D4T-HB6RW-3NFZ8-5GCVA-Y1PJE -e vault_bmc_password=secret' &&
+		said "^n1 .* changed=$1 " && said "^n2 .* changed=$2 "
+}
+playbook_changes_nothing() {
+	local before
+	before=$(main_pids corosync && main_pids qdiskd)
+	playbook_changes 0 0 && [ "$(main_pids corosync && main_pids qdiskd)" = "$before" ]
+}
+
+# ---- From a qnetd server to a quorum disk, on a cluster that is not enabled at boot ----
+
+qnetd_cluster_starts() {
+	on_both 'echo hacluster:secret | chpasswd; pcs cluster destroy; systemctl start pcsd' &&
+		typed 1 'systemctl start corosync-qnetd; pcs host auth n1 n2 -u hacluster -p secret
+			pcs cluster setup alpha n1 n2' && on_both 'systemctl start corosync' &&
+		typed 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected
+}
+
+installation_leaves_qdevice_alone() {
+	local before
+	before=$(main_pids corosync-qdevice)
+	on_both 'dpkg -i /root/*.deb' && [ "$(main_pids corosync-qdevice)" = "$before" ] && device_is 2 Net Connected &&
+		typed 2 'systemctl stop corosync; systemctl start corosync-qdevice' &&
+		await device_is 2 Net Connected && unit_is 2 qdiskd inactive && await nodes 2
+}
+
+pcs_shows_the_disk() { await device_is 2 qdisk Connected && typed 2 'pcs quorum device status' && said '^State: *Connected'; }
+
+daemon_follows_corosync() {
+	typed 2 'systemctl stop corosync' && unit_is 2 qdiskd inactive && device_is 2 qdisk Disconnected &&
+		typed 2 'systemctl start corosync' && await by_the_disk
+}
+
+# n1 is quorate only because of the disk, so it would lose quorum if pcs stopped qdiskd.
+quorum_losses() { machine 1 journalctl -b -u corosync | grep -c 'non-primary component'; }
+has_heuristic() { machine 1 qdisk-tool status --get heuristics.program | grep -q /bin/true; }
+device_update_keeps_quorum() {
+	local before
+	typed 2 'systemctl stop corosync' && await nodes 1 && await quorate 1 || return 1
+	before=$(quorum_losses; main_pids qdiskd)
+	typed 1 'pcs quorum device update heuristics exec_true=/bin/true' && await has_heuristic &&
+		typed 1 'pcs quorum device update model without_disk=1 --force' &&
+		[ "$(quorum_losses; main_pids qdiskd)" = "$before" ] &&
+		typed 2 'systemctl start corosync' && await by_the_disk
+}
+
+qnetd_returns() {
+	typed 1 'qdisk-tool remove --yes' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
+		typed 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected &&
+		typed 2 'dpkg --remove qdisk-pcs qdisk' && device_is 2 Net Connected &&
+		typed 2 'systemctl restart corosync-qdevice' && await device_is 2 Net Connected
+}
+
+migration() {
+	step machines_boot_for_the_migration machines_prepare
+	step cluster_uses_qnetd qnetd_cluster_starts
+	step installation_leaves_corosync_qdevice_working installation_leaves_qdevice_alone
+	step qnetd_is_removed typed 1 'pcs quorum device remove'
+	inventory_install 'Adding the disk with Ansible'
+	step playbook_adds_the_disk playbook_changes 1 0
+	check playbook_adds_the_disk_only_once playbook_changes_nothing
+	check pcs_shows_the_disk pcs_shows_the_disk
+	step qdiskd_follows_a_corosync_that_is_not_enabled daemon_follows_corosync
+	step pcs_device_update_keeps_the_last_node_quorate device_update_keeps_quorum
+	step cluster_returns_to_qnetd qnetd_returns
+}
+
+# ---- A new cluster ----
+
+has_booted() { [[ $(machine "$1" systemctl is-system-running) =~ running|degraded ]]; }
+disabled_node_stays_out() {
+	typed 2 'pcs cluster enable; pcs cluster stop' && unit_is 2 qdiskd inactive && typed 2 'pcs cluster disable' &&
+		machine_reboot 2 && await has_booted 2 && unit_is 2 corosync inactive && unit_is 2 qdiskd inactive &&
+		typed 2 'pcs cluster start' && await by_the_disk && await device_is 2 qdisk Connected
+}
+enabled_node_returns() {
+	typed 2 'pcs cluster enable' && machine_reboot 2 && await has_booted 2 && await by_the_disk &&
+		await device_is 2 qdisk Connected && unit_is 2 pacemaker active
+}
+
+metrics_are_written() {
+	typed 1 'install -d -o daemon /var/lib/prometheus/node-exporter; systemctl start qdisk-metrics
+		runuser -u daemon grep ^ha_cluster_qdisk_up /var/lib/prometheus/node-exporter/qdisk.prom' && said ' 1$'
+}
+
+# unfence_configure NODE AGENT: give the unit on n1 a file in which only this node has <unfence>.
+unfence_configure() {
+	machine 1 sh -c 'umask 077; cat > /root/cluster.conf' <<-END
+		<cluster name="alpha" config_version="1"><quorumd label="alpha"/><clusternodes>
+		<clusternode name="n$1" nodeid="$1"><unfence><device name="keys" action="on"/></unfence></clusternode>
+		<clusternode name="n$((3 - $1))" nodeid="$((3 - $1))"/></clusternodes>
+		<fencedevices><fencedevice name="keys" agent="$2"/></fencedevices></cluster>
+	END
+}
+unfence_waits() { [[ $(machine 1 journalctl -u qdisk-unfence) == *'Pacemaker waits'* ]]; }
+
+# The first start ends only if the unit reaches corosync, and the second only if it can read the CIB.
+unfence_unit_works() {
+	typed 1 'echo COROSYNC_CLUSTER_CONFIG_FILE=/root/cluster.conf > /etc/default/qdiskd; rm -f /run/qdiskd/unfenced' &&
+		unfence_configure 2 fence_scsi && typed 1 'timeout 60 systemctl start qdisk-unfence' &&
+		unfence_configure 1 fence_qdisk && typed 1 'timeout 60 systemctl start qdisk-unfence' &&
+		unfence_configure 1 fence_scsi && typed 1 'systemctl start --no-block qdisk-unfence' &&
+		await unfence_waits && unit_is 1 qdisk-unfence activating &&
+		typed 1 'touch /run/qdiskd/unfenced; rm /etc/default/qdiskd' && await unit_is 1 qdisk-unfence inactive &&
+		typed 1 'journalctl -o cat -t qdisk-fence-helper' && ! said 'not known'
+}
+
+# The disk fails by shrinking to nothing. The daemons are paused so that the copy has their last writes.
+disk_failure_is_reported() {
+	local pause='systemctl kill --kill-whom=main qdiskd --signal'
+	device_is 1 qdisk Connected && on_both "$pause STOP" && cp "$M/lun.img" "$M/lun.copy" &&
+		: > "$M/lun.img" && losetup -c "$M_LUN" && on_both "$pause CONT" || return 1
+	await disk_fails && device_is 1 qdisk Disconnected || return 1
+	cat "$M/lun.copy" > "$M/lun.img" && losetup -c "$M_LUN" && await device_is 1 qdisk Connected && await by_the_disk
+}
+disk_fails() { [[ $(machine 1 qdisk-tool status --get nodes.disk) == FAILS* ]]; }
+
+two_node_remedy() { machine 1 qdisk-tool status --json | jq -er '.problems[] | select(.name == "two-node").remedy' > "$M/remedy"; }
+two_node_is_gone() { quorate 1 && ! two_node_remedy; }
+
+# Debian 12's crmsh sets two_node only if two nodes remain, so there the test sets it explicitly.
+two_node_is_reported_and_repaired() {
+	if [ "${RELEASE:-}" = bookworm ]; then
+		typed 1 'crm corosync set quorum.two_node 1; crm corosync reload'
+	else
+		typed 1 'touch /etc/csync2.cfg; crm cluster remove -y -c n2' # crmsh fails without that file
+	fi || return 1
+	await two_node_remedy && typed 1 'qdisk-tool status' &&
+		typed 1 "$(cut -d "'" -f 2,4 --output-delimiter ';' "$M/remedy")" && await two_node_is_gone &&
+		typed 1 'systemctl restart corosync' && await quorate 1
+}
+
+creation() {
+	step machines_boot_for_the_creation machines_prepare
+	step packages_are_installed on_both 'systemctl disable --now pcsd pcsd-ruby corosync-qnetd; dpkg -i /root/*.deb'
+	inventory_install 'Creating a cluster with Ansible'
+	step playbook_creates_a_cluster playbook_changes 1 1
+	check playbook_creates_the_cluster_only_once playbook_changes_nothing
+	check playbook_configures_fencing_and_leaves_no_secrets on_both 'qdisk-tool test-fence; ! ls /run | grep qdisk-ansible'
+	check confined_metrics_unit_writes_its_file metrics_are_written
+	check confined_unfence_unit_waits_only_if_needed unfence_unit_works
+	step disabled_node_stays_out_after_a_reboot disabled_node_stays_out
+	step enabled_node_returns_after_a_reboot enabled_node_returns
+	step state_is_connected_only_while_the_disk_works disk_failure_is_reported
+	step two_node_from_crmsh_is_reported_and_repaired two_node_is_reported_and_repaired
+}
+
+machines_begin "$root.ansible/upper:$root" || exit 99
+power_switch &
+trap 'kill '$!'; machines_end' EXIT
+[ "${1:-}" = creation ] || migration
+[ "${1:-}" = migration ] || creation
+tap_done
