@@ -36,7 +36,7 @@ cmp -s qdiskd/packages/debian/control "$tools/ready" || {
 		get="apt-get -q -y --no-install-recommends -o DPkg::Options::=--force-unsafe-io"
 		rm -f /etc/apt/apt.conf.d/50appstream	# comes with lintian, and takes minutes
 		apt-get -q update
-		(cd /var/cache && rm -f corosync-qdevice_*.deb && apt-get -q download corosync-qdevice)
+		(cd /var/cache && rm -f ./*.deb && apt-get -q download corosync-qdevice libnss3-tools)
 		$get install build-essential fakeroot lintian
 		$get build-dep ./
 		tests/lib/tools/packages.sh --deb
@@ -47,7 +47,7 @@ inside runuser -u nobody -- sh -c 'cd /src && make deb && lintian --fail-on erro
 	> "$dir/$release.build.log" 2>&1 || { tail -n 30 "$dir/$release.build.log" >&2; exit 1; }
 rm -rf "$dir/$release.deb"
 mkdir "$dir/$release.deb"
-# qdisk-pcs depends on this package, and the test machines have no network.
-cp "$at"/var/cache/corosync-qdevice_*.deb "$dir/$release.deb"
+# qdisk-pcs depends on these packages, and the test machines have no network.
+cp "$at"/var/cache/{corosync-qdevice,libnss3-tools}_*.deb "$dir/$release.deb"
 find "$at/src/build/deb" -name '*.deb' ! -name '*-dbgsym_*' -exec cp {} "$dir/$release.deb" \;
 rm -rf "$at/src"

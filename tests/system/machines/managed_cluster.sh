@@ -21,7 +21,7 @@ packages() {
 	local n
 	for n in 1 2; do
 		power_agent $n secret
-		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice}_*.deb "$M/n$n/upper/root/"
+		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$M/n$n/upper/root/"
 	done
 	machine_on 1 && machine_on 2 || return 1
 	for n in 1 2; do

@@ -25,7 +25,7 @@ packages_install() {
 	local n
 	for n in 1 2 3; do
 		power_agent "$n" secret
-		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice}_*.deb "$M/n$n/upper/root/"
+		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$M/n$n/upper/root/"
 		machine_on "$n" || return 1
 		machine "$n" sh -ec 'dpkg -i /root/*.deb
 			printf "127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n192.0.2.3 n3\n" > /etc/hosts

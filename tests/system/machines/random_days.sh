@@ -40,7 +40,7 @@ installed() {	# N
 	local at=$M/n$1/upper unit
 	power_agent "$1" secret
 	mkdir -p "$at/etc/systemd/system/multi-user.target.wants"
-	cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice}_*.deb "$rig/sampler" "$at/root/"
+	cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$rig/sampler" "$at/root/"
 	printf '[Unit]\nBefore=corosync.service\n[Service]\nExecStart=/root/sampler %s /root/samples\n' "$1" > "$at/etc/systemd/system/sampler.service"
 	ln -s ../sampler.service "$at/etc/systemd/system/multi-user.target.wants/"
 	# corosync spins while it waits for a vote, and the machines share the host's CPUs.
