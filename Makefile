@@ -86,13 +86,15 @@ qdisk-check-agents_main := qdiskd/config/check_agents.c
 qdisk-fence-helper_main := qdiskd/agents/fence_helper.c
 qdisk-bundle_main := qdiskd/setup/bundle.c
 qdisk-setup-helper_main := qdiskd/setup/helper.c
+qdisk-relay_main := qdiskd/setup/relay.c
+qdisk-settings_main := qdiskd/setup/settings.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
 cman_tool_main := cman-shim/cman_tool/main.c
 fence_node_main := cman-shim/fence_node.c
 
-programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-setup qdisk-add qdisk-setup-common qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks
+programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper qdisk-relay qdisk-settings mkqdisk ccs_config_validate cman_tool fence_node
+scripts := qdisk-setup qdisk-add qdisk-change qdisk-change-node qdisk-setup-common qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -249,7 +251,7 @@ install: all
 	$(foreach p,$(old_programs),$(CC) $(all_cflags) $(all_ldflags) -o $(DESTDIR)$(sbindir)/$p \
 		$(call obj,$($p_main)) $B/libqdisk.a -L$B -lcman $(libs) &&) true
 	$(INSTALL) -D -m 755 $B/check_qdisk $(DESTDIR)$(pluginsdir)/check_qdisk
-	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper $(scripts)) \
+	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-bundle qdisk-setup-helper qdisk-relay qdisk-settings $(scripts)) \
 		qdiskd/packages/qdisk-before-removal $(DESTDIR)$(libexecdir)
 	$(INSTALL) -d $(DESTDIR)$(schemadir)
 	$(INSTALL) -m 644 $B/cluster.rng $(DESTDIR)$(schemadir)
@@ -268,7 +270,8 @@ install: all
 	sed 's|/usr/sbin/qdisk|$(sbindir)/qdisk|' qdiskd/qdiskd.service > $B/qdiskd.service
 	$(INSTALL) -m 644 $B/qdiskd.service $(DESTDIR)$(unitdir)
 	sed 's|/usr/libexec/qdisk|$(libexecdir)|' qdiskd/qdisk-unfence.service > $B/qdisk-unfence.service
-	$(INSTALL) -m 644 $B/qdisk-unfence.service $(DESTDIR)$(unitdir)
+	sed 's|/usr/libexec/qdisk|$(libexecdir)|' qdiskd/qdisk-relay.service > $B/qdisk-relay.service
+	$(INSTALL) -m 644 $B/qdisk-relay.service $B/qdisk-unfence.service $(DESTDIR)$(unitdir)
 	for u in service timer; do sed 's|/usr/sbin/qdisk-tool|$(sbindir)/qdisk-tool|' \
 		qdiskd/packages/metrics/qdisk-metrics.$$u > $B/qdisk-metrics.$$u && \
 		$(INSTALL) -m 644 $B/qdisk-metrics.$$u $(DESTDIR)$(unitdir); done

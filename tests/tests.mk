@@ -224,7 +224,7 @@ check-debian13: export RELEASE := trixie
 check-debian12 check-debian13:
 	$(Q)tests/lib/tools/packages.sh --machines
 	$(Q)$(as_root) tests/system/machines/build.sh $$RELEASE
-	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh pcs_habits.sh other_tools.sh ordinary_days.sh)
+	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh changes.sh pcs_habits.sh other_tools.sh ordinary_days.sh)
 
 # Build and install the Debian 13 package, and start it once. This takes a few minutes.
 .PHONY: check-package13

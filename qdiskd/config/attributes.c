@@ -452,3 +452,12 @@ const char *clusterconf_wrong(const char *element, const void *values)
 	}
 	return NULL;
 }
+
+bool clusterconf_is_disk_setting(const char *name)
+{
+	for_each_rule (r, "quorumd") {
+		if (strcmp(r->name, name) == 0)
+			return true;
+	}
+	return false;
+}

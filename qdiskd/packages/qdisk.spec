@@ -121,6 +121,7 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %config(noreplace) %{_sysconfdir}/logrotate.d/qdisk
 %{_unitdir}/qdisk-metrics.service
 %{_unitdir}/qdisk-metrics.timer
+%{_unitdir}/qdisk-relay.service
 %{_unitdir}/qdisk-unfence.service
 %{_unitdir}/qdiskd.service
 %{_sbindir}/fence_qdisk

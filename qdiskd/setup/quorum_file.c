@@ -216,3 +216,145 @@ int quorum_file_trial(FILE *in, const char *host, FILE *out)
 	}
 	return walk_done(&w);
 }
+
+int quorum_file_list(FILE *in, FILE *out)
+{
+	struct walk w = { .in = in };
+
+	while (walk_next(&w)) {
+		if (w.line.kind == COROSYNC_LINE_VALUE)
+			fprintf(out, "%s=%s\n", w.key, w.line.value);
+	}
+	return walk_done(&w);
+}
+
+/* ---- Changing one value ---- */
+
+static struct walk walk_from_start(FILE *in)
+{
+	(void)fseek(in, 0, SEEK_SET); /* fails only for a pipe */
+	return (struct walk){ .in = in };
+}
+
+int quorum_file_value(FILE *in, const char *key, char *ret_value, size_t size)
+{
+	struct walk w = walk_from_start(in);
+
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, key))
+			(void)snprintf(ret_value, size, "%s", w.line.value);
+	}
+	return walk_done(&w);
+}
+
+/* Where a key belongs in a file. */
+struct place {
+	/* The line of the key, or else the last line of its innermost existing section; 0 if none. */
+	unsigned line;
+	char indent[16]; /* one level of the file's indentation */
+};
+
+static struct place place_find(FILE *in, const char *key)
+{
+	struct walk w = walk_from_start(in);
+	struct place place = { .indent = "\t" };
+	size_t best = 0;
+
+	for (unsigned line = 1; walk_next(&w); line++) {
+		const size_t length = strlen(w.key);
+		const bool ends_section = w.line.kind == COROSYNC_LINE_END &&
+					  strncmp(key, w.key, length) == 0 && key[length] == '.';
+
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.provider"))
+			(void)snprintf(place.indent, sizeof(place.indent), "%.*s",
+				       (int)strspn(w.text, " \t"), w.text);
+		if (length > best && (ends_section || walk_is_at(&w, COROSYNC_LINE_VALUE, key))) {
+			best = length;
+			place.line = line;
+		}
+	}
+	(void)walk_done(&w); /* the caller's own walk reports any error */
+	return place;
+}
+
+static void indent_write(const struct place *place, unsigned depth, FILE *out)
+{
+	for (unsigned i = 0; i < depth; i++)
+		fputs(place->indent, out);
+}
+
+/* Write a new value. Each part of `name` that is followed by a dot becomes a new section. */
+static void value_add(const struct place *place, unsigned depth, const char *name,
+		      const char *value, FILE *out)
+{
+	unsigned inner = depth;
+
+	for (const char *dot = strchr(name, '.'); dot; dot = strchr(name, '.')) {
+		indent_write(place, inner++, out);
+		fprintf(out, "%.*s {\n", (int)(dot - name), name);
+		name = dot + 1;
+	}
+	indent_write(place, inner, out);
+	fprintf(out, "%s: %s\n", name, value);
+	while (inner > depth) {
+		indent_write(place, --inner, out);
+		fputs("}\n", out);
+	}
+}
+
+int quorum_file_set(FILE *in, const char *key, const char *value, FILE *out)
+{
+	const struct place place = place_find(in, key);
+	struct walk w = walk_from_start(in);
+	int error;
+
+	for (unsigned line = 1; walk_next(&w); line++) {
+		const bool is_key = walk_is_at(&w, COROSYNC_LINE_VALUE, key);
+		const bool gets_value = line == place.line && value[0];
+
+		if (gets_value && is_key)
+			fprintf(out, "%.*s: %s\n", (int)strcspn(w.text, ":"), w.text, value);
+		else if (gets_value)
+			value_add(&place, w.depth + 1, key + strlen(w.key) + 1, value, out);
+		if (!is_key)
+			fputs(w.text, out);
+	}
+	error = walk_done(&w);
+	return error == 0 && place.line == 0 ? -ENODATA : error;
+}
+
+/* ---- Removing a node ---- */
+
+/* Return the position of a node in the nodelist, counting from 1, or 0 if it is not listed. */
+static unsigned node_position(FILE *in, uint32_t node_id)
+{
+	struct walk w = walk_from_start(in);
+	unsigned count = 0, position = 0;
+
+	while (walk_next(&w)) {
+		count += walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node");
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid") &&
+		    strtoul(w.line.value, NULL, 10) == node_id)
+			position = count;
+	}
+	return walk_done(&w) == 0 ? position : 0;
+}
+
+bool quorum_file_has_node(FILE *in, uint32_t node_id)
+{
+	return node_position(in, node_id) != 0;
+}
+
+int quorum_file_remove_node(FILE *in, uint32_t node_id, FILE *out)
+{
+	const unsigned position = node_position(in, node_id);
+	struct walk w = walk_from_start(in);
+	unsigned count = 0;
+
+	while (walk_next(&w)) {
+		count += walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node");
+		if (count != position || !walk_is_within(&w, "nodelist.node"))
+			fputs(w.text, out);
+	}
+	return walk_done(&w);
+}

@@ -7,6 +7,8 @@
 #ifndef QD_SETUP_QUORUM_FILE_H
 #define QD_SETUP_QUORUM_FILE_H
 
+#include <stdbool.h>
+#include <stdint.h>
 #include <stdio.h>
 
 #include "generate.h"
@@ -51,5 +53,29 @@ int quorum_file_add_node(FILE *in, const struct setup_node *node, FILE *out);
  * @param host  host name of this machine, which becomes the name of the first node
  */
 int quorum_file_trial(FILE *in, const char *host, FILE *out);
+
+/** Print "KEY=VALUE" for each value, in the order of the file. */
+int quorum_file_list(FILE *in, FILE *out);
+
+/* The following functions seek to the beginning of `in`, so it must not be a pipe. */
+
+/** Copy the last value of `key` to `ret_value`, which is unchanged if the file lacks the key. */
+int quorum_file_value(FILE *in, const char *key, char *ret_value, size_t size);
+
+/**
+ * Copy the file with `key` set to `value`, or without the key if the value is "".
+ *
+ * An existing key keeps its place. A new one is added at the end of its section, which is created if
+ * necessary.
+ *
+ * @return as above, or -ENODATA if even the key's outermost section is missing
+ */
+int quorum_file_set(FILE *in, const char *key, const char *value, FILE *out);
+
+/** Return true if the nodelist has a node with this ID. */
+bool quorum_file_has_node(FILE *in, uint32_t node_id);
+
+/** Copy the file without the section of the node with this ID, if there is one. */
+int quorum_file_remove_node(FILE *in, uint32_t node_id, FILE *out);
 
 #endif

@@ -28,6 +28,8 @@ static const char overview_help[] =
 	"  metrics      print metrics for Prometheus\n"
 	"\n"
 	"Administering:\n"
+	"  set          change settings on all nodes\n"
+	"  remove-node  remove a node from the cluster\n"
 	"  reload       make qdiskd reload its configuration\n"
 	"  reexec       switch qdiskd to the installed version after an upgrade\n"
 	"  maintenance  suspend evictions during planned work\n"

@@ -119,6 +119,8 @@ const struct command commands[] = {
 	{ "join", .script = "qdisk-setup" },
 	{ "add", .script = "qdisk-add" },
 	{ "remove", .script = "qdisk-add" },
+	{ "set", .script = "qdisk-change" },
+	{ "remove-node", .script = "qdisk-change" },
 	{ "status", "gjwv", 0, 0, status, NULL, NULL },
 	{ "why", "cSHvj", 0, 1, tool_why, NULL, NULL },
 	{ "check", "cjv", 0, 0, cmd_check, NULL, NULL },

@@ -33,7 +33,7 @@ nodes_could_fence() {
 # Follow qdisk-admin(7).
 # The timeouts in corosync.conf and in the old disk's label were derived from the original token.
 disk_is_replaced_while_the_cluster_runs_with_another_token() {
-	page_follow 1 qdisk-admin.7 "Changing the token timeout"
+	page_follow 1 qdisk-admin.7 "Changing the token timeout manually"
 	await $RIG_MEMBERSHIP_S token_is 4000
 	page_follow 1 qdisk-admin.7 "Changing cluster.conf"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .label beta

@@ -55,17 +55,17 @@ nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
 # counts NODES: adjust expected_votes to this number of nodes, if the file sets it.
 counts() { write "s/expected_votes: .*/expected_votes: $(($1 + 1))/"; }
-node_less() { counts 2 && page "Removing a node" && await 10 pacemaker_forgot; }
+node_less() { counts 2 && page "Removing a node manually" && await 10 pacemaker_forgot; }
 node_more() { counts 3 && page "Adding a node manually" && await 60 pacemaker_online 1 2 3; }
 pacemaker_forgot() { ! node_exec 1 timeout 30 cibadmin --query --scope nodes | grep -q n3; }
 token() {
 	local next=4000
-	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Changing the token timeout"; fi
+	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Changing the token timeout manually"; fi
 	await 5 token_is $next
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 timings() { if has upgrade_wait:; then edit '/upgrade_wait:/d'; else edit 's/^qdisk {/&\nupgrade_wait: 1/'; fi; }
-heuristic() { if has exec_link; then edit /exec_link/d; else page "Adding a heuristic"; fi; }
+heuristic() { if has exec_link; then edit /exec_link/d; else page "Adding a heuristic manually"; fi; }
 votes() { if has $'\n\t*votes: 1'; then page "Letting corosync calculate the votes"; else edit 's/^\t\tmodel: .*/&\n\t\tvotes: 1/; s/^quorum {/&\n\texpected_votes: '$(($(nodes | wc -w) + 1))/; fi; }
 label() { mkqdisk_in 1 -y --overwrite -c "$1" -l "$2" > "$RIG_ST/mkqdisk.out" 2>&1; }
 # Relabel the disk that is not in use, and switch to it.
@@ -205,7 +205,18 @@ upgrade() (
 )
 upgrading_causes_no_disruption() { play upgrade; }
 maintenance_causes_no_disruption() { play page "Working on the storage"; }
+# These two sections use "qdisk-tool set", which needs the relay and a key.
+relays_start() {
+	local n
+	for n in $(nodes); do
+		node_exec "$n" sh -c 'cd /etc/corosync && { [ -e authkey ] || seq 100 > authkey; } && chmod 400 authkey'
+		service_start relay "$n" "$RIG_BUILD/qdisk-relay" serve
+		await 60 relay_answers "$n"
+	done
+}
+relay_answers() { node_exec 1 "$RIG_BUILD/qdisk-relay" call "$1" check > "$RIG_ST/seen" 2>&1; }
 longer_timeouts_cause_no_disruption() {
+	relays_start
 	play page "Changing the path timeout"
 	play page "Allowing for a slow disk"
 	await 10 status_is 1 .timings.interval_ms 400

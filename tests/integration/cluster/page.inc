@@ -91,6 +91,7 @@ page_run_command() {
 	# This command is rejected until the missing node has been without a heartbeat for long
 	# enough.
 	'qdisk-tool fence-ack --all') await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) page_run_with_answer "$1" "$2" "$PAGE_OFF" ;;
+	'qdisk-tool set '*) page_run_with_answer "$1" "$2 --yes" yes ;; # it prompts only on a terminal
 	'qdisk-tool test-disk '*) page_run_with_answer "$1" "$2 --seconds 5" yes ;; # instead of the default of 60
 	# mkqdisk accepts the answer for a disk that is not blank only from a terminal.
 	'mkqdisk -c '*) page_run_with_answer "$1" "script -qec '$2' /dev/null" yes ;;

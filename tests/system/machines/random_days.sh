@@ -151,7 +151,7 @@ token() {
 	if has 'token: 4000'; then
 		on_all "sed -i 's/token: 4000/token: 3000/' /etc/corosync/corosync.conf" && typed 1 'corosync-cfgtool -R'
 	else
-		page admin "Changing the token timeout"
+		page admin "Changing the token timeout manually"
 	fi
 }
 edit() { on_all "sed -i '$1' $conf" && typed 1 'corosync-cfgtool -R'; }
@@ -159,7 +159,7 @@ heuristic() {
 	if has heuristics; then
 		edit '/heuristics {/,/}/d'
 	else
-		page admin "Adding a heuristic"
+		page admin "Adding a heuristic manually"
 	fi
 }
 # setup writes no vote counts, so first set them to the values in effect.
@@ -178,7 +178,7 @@ node_more() {
 	corosync_restart_has_aged && set_up "$(first_command "Adding a node with setup") $(switch_of 3)" 2 3 && members=(1 2 3)
 }
 corosync_restart_has_aged() { sleep 60; } # qdisk-admin(7) requires a minute of uptime
-node_less() { page admin "Removing a node" && page admin "Cleaning up after a removed node" && members=(1 2); }
+node_less() { page admin "Removing a node manually" && page admin "Cleaning up after a removed node" && members=(1 2); }
 host_is_renamed() { page admin "Changing a host name"; }
 package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all 'qdisk-tool reexec'; }
 package_is_purged_and_installed() { typed "$1" 'dpkg --purge qdisk qdisk-pcs; dpkg -i /root/*.deb; systemctl enable --now qdiskd'; }

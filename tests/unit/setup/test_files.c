@@ -175,3 +175,56 @@ TEST(cluster_conf_is_extended_only_if_it_is_in_utf8)
 	has(cluster_conf_add("<?xml version='1.0' encoding='ISO-8859-1'?>" BODY), "not in UTF-8");
 	assert_string_equal(cluster_conf_add("<?xml version='1.0' encoding='UTF-8'?>" BODY), "");
 }
+
+/* Set a key in this corosync.conf, with the result in `output`. */
+static int value_set(const char *text, const char *key, const char *value)
+{
+	FILE *in = input_open(text), *out = output_open();
+	int error = quorum_file_set(in, key, value, out);
+
+	is(fclose(in), 0);
+	is(fclose(out), 0);
+	return error;
+}
+
+TEST(set_replaces_or_removes_every_occurrence_and_keeps_other_lines)
+{
+	static const char text[] =
+		"totem {\n # token: 1\n token: 2\n token_coefficient: 0\n token: 3\n}\n";
+
+	is(value_set(text, "totem.token", "4"), 0);
+	assert_string_equal(output, "totem {\n # token: 1\n token: 4\n token_coefficient: 0\n}\n");
+	is(value_set(text, "totem.token", ""), 0);
+	assert_string_equal(output, "totem {\n # token: 1\n token_coefficient: 0\n}\n");
+}
+
+TEST(set_creates_missing_sections_with_the_indentation_of_the_file)
+{
+	static const char text[] = "quorum {\n provider: p\n dev {\n }\n}\n";
+
+	is(value_set(text, "quorum.device.heuristics.exec_a", "b: c"), 0);
+	assert_string_equal(output, "quorum {\n provider: p\n dev {\n }\n"
+				    " device {\n  heuristics {\n   exec_a: b: c\n  }\n }\n}\n");
+	is(value_set(text, "quorum.device.heuristics.exec_a", ""), 0);
+	assert_string_equal(output, text);
+	is(value_set(text, "totem.token", "1"), -ENODATA);
+	is(value_set("totem {\n", "totem.token", "1"), -EINVAL);
+}
+
+static int remove_node_3(FILE *in, FILE *out)
+{
+	return quorum_file_remove_node(in, 3, out);
+}
+
+TEST(remove_node_deletes_only_the_section_with_that_id)
+{
+	static const char rest[] =
+		"nodelist {\nnode {\nnodeid: 13\n}\n# last\nnode {\nnodeid: 1\n}\n}\n";
+
+	is(corosync_conf_run(remove_node_3, "nodelist {\nnode {\nnodeid: 13\n}\n" N3_SECTION
+					    "# last\nnode {\nnodeid: 1\n}\n}\n"),
+	   0);
+	assert_string_equal(output, rest);
+	is(corosync_conf_run(remove_node_3, rest), 0);
+	assert_string_equal(output, rest);
+}
