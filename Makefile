@@ -309,6 +309,7 @@ help:
 	@echo 'check-debian13 the packages on fresh machines with systemd: setup, reboots, power cuts, upgrades; or check-debian12'
 	@echo 'check-el9      build with the compiler version and the C library of RHEL 9; needs micromamba'
 	@echo 'check-reproducible  build the Debian and RPM packages twice, and compare them'
+	@echo 'check-release  follow the README of the source archive on two bare Debian 13 machines'
 	@echo 'random         random faults on real corosync: SECONDS=180 SEED= CAMPAIGN= PLAN='
 	@echo 'service        compare a service with and without a quorum disk under single faults; hours; CASES= selects some'
 	@echo 'everyday       check that transient faults stop no service; more than an hour'

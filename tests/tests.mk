@@ -226,6 +226,12 @@ check-debian12 check-debian13:
 	$(Q)$(as_root) tests/system/machines/build.sh $$RELEASE
 	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh changes.sh pcs_habits.sh other_tools.sh ordinary_days.sh)
 
+# Try the source archive on two bare Debian 13 machines, as a new user would.
+.PHONY: check-release
+check-release: dist
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(as_root) TESTS_TELL=1 $(run) -t 3600 tests/system/machines/release.sh
+
 # Build and install the Debian 13 package, and start it once. This takes a few minutes.
 .PHONY: check-package13
 check-package13:

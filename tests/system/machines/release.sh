@@ -1,0 +1,249 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck disable=SC2317	# called by name
+# release.sh: tries the archive of "make dist" as a new user would. Needs root. Prints TAP.
+#
+# The test follows the archive's README on Debian 13 systems that have neither a compiler nor any
+# cluster software. A client must then reach the service after a pulled cable and a power cut of
+# either node, and throughout an upgrade of the packages. Fencing uses Debian's fence_ipmilan, which
+# reaches simulated BMCs through the same cable as corosync.
+#
+# Environment: RELEASE_DIR  a directory that keeps the systems and the packages for a further run.
+#                           Remove its subdirectory "packages" to have them built again.
+set -u -o pipefail
+cd "$(dirname "$0")/../../.." || exit 99
+archive=$(readlink -e build/dist/qdisk-*.tar.gz) || { echo "Bail out! run 'make dist' first"; exit 99; }
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
+# shellcheck source=tests/lib/rig/bmc.sh
+. tests/lib/rig/bmc.sh
+# shellcheck source=tests/system/machines/machine.inc
+. tests/system/machines/machine.inc
+
+SERVICE_ADDRESS=192.0.2.100
+await_pause=1
+at=${RELEASE_DIR:-$(mktemp -d)}
+
+# readme PATTERN: print the README's commands that begin with the pattern. Fails if there is none.
+readme() { tar -xOf "$archive" --wildcards --no-wildcards-match-slash '*/README' | grep -E "^    $1"; }
+
+# ---- Building and installing ----
+
+# inside ROOT SCRIPT: run the script in this root file system, with the host's network.
+inside() {
+	# shellcheck disable=SC2016	# the inner shell expands it
+	unshare --mount sh -c 'mount -t proc proc "$0/proc" && exec chroot "$0" "$@"' "$1" \
+		env -i PATH=/usr/sbin:/usr/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive sh -ec "$2"
+}
+
+bare_system_is_installed() {
+	[ ! -e "$at/bare" ] || return 0
+	mmdebstrap --variant=apt --dpkgopt=force-unsafe-io --aptopt='APT::Get::Assume-Yes "true"' \
+		--include=systemd,systemd-sysv,dbus trixie "$at/bare" || return 1
+	# These units would affect the host, or need its hardware.
+	systemctl --root="$at/bare" mask systemd-{udevd,sysctl,modules-load,timesyncd} console-getty getty.target multipathd{,.socket}
+}
+
+# The second build, with the next patch level, is the one to which the nodes are upgraded.
+readme_builds_packages() {
+	local commands
+	[ ! -e "$at/packages" ] || return 0
+	[ -e "$at/builder" ] || cp -a "$at/bare" "$at/builder"
+	rm -rf "$at/builder/src" && mkdir "$at/builder/src" && commands=$(readme '(apt-get|make deb)') &&
+		tar -xf "$archive" --strip-components=1 -C "$at/builder/src" || return 1
+	inside "$at/builder" "cd /src; $commands
+		mkdir -p /packages/build /packages/next; cp -r build/deb /packages/build
+		DEB_BUILD_OPTIONS='nocheck noopt' make deb package_version=$(next_version)
+		cp build/deb/*.deb /packages/next" && mv "$at/builder/packages" "$at"
+}
+next_version() { awk -F '[-.~+]' '{ print $2 "." $3 "." $4 + 1 }' <<<"${archive##*/}"; }
+
+# The machines have no route to a Debian mirror, so apt downloads what they need in advance.
+dependencies_are_downloaded() {
+	rm -rf "$at"/bare/root/{build,next}
+	cp -r "$at"/packages/* "$at/bare/root" &&
+		inside "$at/bare" "cd /root; apt-get update; $(readme 'apt install' | sed 's/$/ --download-only/')"
+}
+
+readme_installs_packages() {
+	local n
+	for n in 1 2; do
+		machine_on $n && ! machine $n which corosync gcc &&
+			machine $n env DEBIAN_FRONTEND=noninteractive sh -ec "cd; $(readme 'apt install')" || return 1
+	done
+}
+
+# ---- Power and cables ----
+
+# bmc_on N: run machine N's BMC. It leaves its requests in a file, for power_supply.
+bmc_on() {
+	cat > "$M/chassis$1" <<-END
+		#!/bin/sh
+		case \$* in
+		"get power") if [ -e $M/n$1/power ]; then echo power:1; else echo power:0; fi ;;
+		"set power "?) touch $M/request.$1.\$3 ;;
+		esac
+	END
+	chmod 755 "$M/chassis$1"
+	bmc_configure "$M/bmc$1" "$1" "192.0.2.1$1" "$M/chassis$1"
+	in_switch ip addr add "192.0.2.1$1/24" dev br0 || return 1
+	nsenter -t "$M_SWITCH" -n ipmi_sim -n -c "$M/bmc$1/lan.conf" -f "$M/bmc$1/commands" -s "$M/bmc$1/state" &
+}
+
+# Carry out the requests of the BMCs. Each completed power cycle adds a line to $M/fenced.
+power_supply() {
+	local n
+	while sleep 0.2; do
+		for n in 1 2; do
+			if [ -e "$M/request.$n.0" ]; then rm "$M/request.$n.0" && machine_off $n; fi
+			[ -e "$M/request.$n.1" ] || continue
+			rm "$M/request.$n.1" && echo $n >> "$M/fenced"
+			[ -e "$M/n$n/power" ] || machine_on $n
+		done
+	done
+}
+
+network_and_bmcs_start() {
+	machines_begin "$at/bare" || return 1
+	trap end EXIT
+	in_switch ip addr add 192.0.2.254/24 dev br0 && bmc_on 1 && bmc_on 2 || return 1
+	power_supply &
+}
+
+# cable_pull N: a machine gets a new switch port when it boots, so a filter keeps it disconnected.
+cable_pull() {
+	in_switch ip link set "port$1" down && in_switch nft -f - <<-END
+		table bridge cable {
+			chain from { type filter hook prerouting priority 0; iifname "port$1" drop; }
+			chain to { type filter hook postrouting priority 0; oifname "port$1" drop; }
+		}
+	END
+}
+cables_plug() { in_switch nft flush ruleset; }
+
+# ---- The cluster and its service ----
+
+# The simulated BMC cannot negotiate a cipher suite, and setup has no prompt for one. The answers are
+# therefore given as options here; first_cluster.sh types them at the prompts.
+readme_creates_cluster() {
+	local n setup options=()
+	for n in 1 2; do
+		options+=(--node "n$n 192.0.2.$n")
+		options+=(--fence "n$n fence_ipmilan ip=192.0.2.1$n username=fence password=secret lanplus=1 cipher=3")
+	done
+	machine 1 qdisk-tool setup /dev/quorum --yes --name alpha "${options[@]}" 2>&1 | tee "$M/setup" &
+	setup=$!
+	await grep -qs 'this code' "$M/setup" &&
+		sed -n 's/.*this code.*: *//p' "$M/setup" | machine 2 qdisk-tool join /dev/quorum && wait $setup &&
+		machine 1 qdisk-tool test-fence && machine 2 qdisk-tool test-fence
+}
+
+readme_creates_service() {
+	machine 1 sh -ec "$(readme 'pcs resource create')" && await client_is_served && await cluster_is_healthy
+}
+
+client_is_served() { in_switch ping -q -c 1 -W 1 $SERVICE_ADDRESS > /dev/null; }
+has_service() { machine "$1" ip -o addr show 2> /dev/null | grep -F "inet $SERVICE_ADDRESS/" > /dev/null; }
+is_served_by() { has_service "$1" && ! has_service $((3 - $1)) && client_is_served; }
+
+cluster_is_healthy() {
+	local n
+	for n in 1 2; do
+		[ "$(machine $n qdisk-tool status --get safe)" = true ] &&
+			machine $n crm_mon -1 | grep -F 'Online: [ n1 n2 ]' || return 1
+	done
+	machine 1 crm_resource --wait --timeout 30s
+}
+
+# service_move N: make node N the preferred one, as "pcs resource move" would.
+service_move() {
+	has_service "$1" || machine "$1" crm_resource --resource address --move --node "n$1" || return 1
+	await is_served_by "$1" && await cluster_is_healthy
+}
+
+# service_survives FAULT N: the fault hits node N while it runs the service. The other node must take
+# over without a reboot, and node N must rejoin by itself after it has been fenced.
+service_survives() {
+	local survivor=$((3 - $2)) boot master began
+	service_move "$2" || return 1
+	boot=$(< "$M/n$survivor/boot") master=$(machine 1 qdisk-tool status --get master) began=$SECONDS
+	: > "$M/fenced"
+	"$1" "$2" && await_pause=0.2 await is_served_by $survivor || return 1
+	diag "n$master was the master; n$survivor served the client after $((SECONDS - began)) s" >&3
+	await grep -x "$2" "$M/fenced" && cables_plug && await cluster_is_healthy && await client_is_served &&
+		[ "$(< "$M/n$survivor/boot")" = "$boot" ]
+}
+
+# ---- The upgrade ----
+
+# Print each node's boot ID, and how often it has lost quorum or started or stopped the service.
+disruptions() {
+	local n
+	for n in 1 2; do
+		cat "$M/n$n/boot"
+		machine $n journalctl -b | grep -cE 'non-primary component|(start|stop) operation for address'
+	done
+}
+installed_version() { machine "$1" dpkg-query -W qdisk; }
+runs_installed_program() { machine "$1" test "/proc/$(machine "$1" systemctl show -P MainPID qdiskd)/exe" -ef /usr/sbin/qdiskd; }
+
+# node_upgrade N: follow qdisk-admin(7), "Upgrading qdisk".
+node_upgrade() {
+	local before
+	before=$(installed_version "$1")
+	machine "$1" sh -ec 'cd; apt install ./next/qdisk_*.deb ./next/qdisk-pcs_*.deb' &&
+		[ "$(installed_version "$1")" != "$before" ] && ! runs_installed_program "$1" &&
+		machine "$1" qdisk-tool reexec && await runs_installed_program "$1" && await cluster_is_healthy
+}
+
+upgrade_does_not_interrupt_service() {
+	local before master client
+	before=$(disruptions) master=$(machine 1 qdisk-tool status --get master)
+	while [ ! -e "$M/upgraded" ]; do
+		if client_is_served; then echo answered; else echo lost; fi
+		sleep 0.1
+	done > "$M/requests" &
+	client=$!
+	node_upgrade $((3 - master)) && node_upgrade "$master" && touch "$M/upgraded" && wait $client || return 1
+	diag "requests during the upgrade: $(sort "$M/requests" | uniq -c | xargs)" >&3
+	[ "$(sort -u "$M/requests")" = answered ] && [ "$(disruptions)" = "$before" ]
+}
+
+# ---- Running the steps ----
+
+end() {
+	[ -z "${M:-}" ] || machines_end
+	# shellcheck disable=SC2046	# a list of processes
+	kill $(jobs -p)
+	[ -n "${RELEASE_DIR:-}" ] || rm -rf --one-file-system "$at"
+} 2> /dev/null
+
+failure_explain() {
+	local n
+	tail -n 30 "$1"
+	for n in ${M:+1 2}; do machine "$n" sh -c 'qdisk-tool status; journalctl -n 40' 2>&1; done
+}
+
+# step COMMAND...: each step depends on the previous ones, so the first failure ends the test.
+step() {
+	local log=$at/$*.log
+	if "$@" 3>&1 > "$log" 2>&1 < /dev/null; then ok "$*" && return; fi
+	failure_explain "$log" | sed 's/^/# /'
+	not_ok "$*"
+	tap_done
+	exit 1
+}
+
+trap end EXIT
+step bare_system_is_installed
+step readme_builds_packages
+step dependencies_are_downloaded
+step network_and_bmcs_start
+step readme_installs_packages
+step readme_creates_cluster
+step readme_creates_service
+for fault in cable_pull machine_off; do
+	for node in 1 2; do step service_survives $fault $node; done
+done
+step upgrade_does_not_interrupt_service
+tap_done
