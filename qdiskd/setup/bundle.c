@@ -10,6 +10,8 @@
  *	signed DEVICE	print the recorded node IDs, one per line
  *	uuid DEVICE	print the UUID of the disk label
  *
+ * put and get accept a file as a further argument, whose first line is then the join code.
+ *
  * The bundle is stored in the spare slot that follows the last node's slot, so it is limited to
  * 4096 bytes. CMAN's format requires a disk to have this slot (72 KiB hold the label, 16 node slots
  * and the spare one), but no qdiskd or mkqdisk, CMAN's or ours, reads or writes it.
@@ -17,6 +19,7 @@
  *
  * Any machine with access to the disk can read the bundle, so it is encrypted. The key is derived
  * with scrypt from the join code, which has 60 random bits and is written only to the terminal.
+ * A code from a file may be reused, because each bundle has its own salt and thus its own key.
  * A bundle that was modified, or copied from another disk, is rejected. A bundle is valid for
  * 15 minutes, and qdisk-setup overwrites it as soon as all nodes have joined.
  */
@@ -50,6 +53,7 @@ enum {
 #define NONCE_BYTES   12
 #define TAG_BYTES     16
 #define CODE_LETTERS  12u
+#define CODE_BYTES    258 /* a code of 256 characters from a file, a newline and a NUL */
 #define VALID_S	      900u
 #define SIGN_PAUSE_MS 2000
 #define SCRYPT_N      32768u /* 32 MiB and a tenth of a second for each guess */
@@ -72,6 +76,7 @@ static_assert(sizeof(struct bundle) == QD_SLOT_BYTES, "a bundle must fill exactl
 /* The location of the bundle: the quorum disk, the byte offset of its spare slot, and its UUID. */
 struct place {
 	const char *path;
+	const char *code_file; /* the file with the join code, or NULL */
 	uint64_t offset;
 	uint8_t uuid[QD_UUID_LEN];
 };
@@ -177,11 +182,26 @@ static bool code_read(char ret_code[CODE_LETTERS + 1])
 	return count == CODE_LETTERS;
 }
 
+/* Read the join code from the first line of a file. qdisk-setup has checked its length. */
+static bool code_load(const char *path, char ret_code[CODE_BYTES])
+{
+	FILE *in = fopen(path, "re");
+	bool loaded;
+
+	if (!in)
+		return false;
+	loaded = fgets(ret_code, CODE_BYTES, in) != NULL;
+	(void)fclose(in); /* read only */
+	if (loaded)
+		ret_code[strcspn(ret_code, "\r\n")] = '\0';
+	return loaded && strlen(ret_code) >= CODE_LETTERS;
+}
+
 /* ---- Encryption: AES-256-GCM with a key made by scrypt ---- */
 
 static bool key_make(const struct bundle *p, const char *code, uint8_t ret_key[KEY_BYTES])
 {
-	return EVP_PBE_scrypt(code, CODE_LETTERS, p->salt, sizeof(p->salt), SCRYPT_N, 8, 1,
+	return EVP_PBE_scrypt(code, strlen(code), p->salt, sizeof(p->salt), SCRYPT_N, 8, 1,
 			      SCRYPT_MEMORY, ret_key, KEY_BYTES) == 1;
 }
 
@@ -215,7 +235,7 @@ static int put(const struct place *place)
 {
 	struct bundle p = { .magic = MAGIC };
 	size_t length = fread(p.data, 1, sizeof(p.data), stdin);
-	char code[CODE_LETTERS + 1];
+	char code[CODE_BYTES];
 	int result;
 
 	if (fgetc(stdin) != EOF)
@@ -225,12 +245,15 @@ static int put(const struct place *place)
 	qd_put_be32(&p.length, (uint32_t)length);
 	qd_put_be64(&p.created_s, wall_s());
 	memcpy(p.uuid, place->uuid, sizeof(p.uuid));
-	if (!code_make(code) || RAND_bytes(p.salt, sizeof(p.salt)) != 1 ||
-	    RAND_bytes(p.nonce, sizeof(p.nonce)) != 1 || !bundle_crypt(&p, code, true))
+	if (place->code_file ? !code_load(place->code_file, code) : !code_make(code))
+		return fail(BUNDLE_IO_ERROR, place->path,
+			    "the join code could not be read or generated");
+	if (RAND_bytes(p.salt, sizeof(p.salt)) != 1 || RAND_bytes(p.nonce, sizeof(p.nonce)) != 1 ||
+	    !bundle_crypt(&p, code, true))
 		return fail(BUNDLE_IO_ERROR, place->path,
 			    "OpenSSL failed to encrypt the configuration");
 	result = bundle_write(place, &p);
-	if (result == BUNDLE_OK)
+	if (result == BUNDLE_OK && !place->code_file)
 		(void)printf("%.4s-%.4s-%.4s\n", code, code + 4, code + 8);
 	return result;
 }
@@ -238,7 +261,7 @@ static int put(const struct place *place)
 static int get(const struct place *place)
 {
 	uint64_t now_s = wall_s(), created_s;
-	char code[CODE_LETTERS + 1];
+	char code[CODE_BYTES];
 	struct bundle p;
 	int result = bundle_read(place, &p);
 
@@ -247,8 +270,9 @@ static int get(const struct place *place)
 	created_s = qd_get_be64(p.created_s);
 	if (now_s > created_s + VALID_S || created_s > now_s + VALID_S)
 		return BUNDLE_EXPIRED;
-	if (!code_read(code) || memcmp(p.uuid, place->uuid, sizeof(p.uuid)) != 0 ||
-	    !bundle_crypt(&p, code, false))
+	if (place->code_file ? !code_load(place->code_file, code) : !code_read(code))
+		return BUNDLE_WRONG_CODE;
+	if (memcmp(p.uuid, place->uuid, sizeof(p.uuid)) != 0 || !bundle_crypt(&p, code, false))
 		return BUNDLE_WRONG_CODE;
 	return fwrite(p.data, qd_get_be32(p.length), 1, stdout) == 1 && fflush(stdout) == 0
 		       ? BUNDLE_OK
@@ -313,13 +337,15 @@ int main(int argc, char **argv)
 	} commands[] = { { "put", put },   { "get", get },	  { "wipe", wipe },
 			 { "sign", sign }, { "signed", signers }, { "uuid", uuid } };
 
-	for (size_t i = 0; argc == 3 && i < sizeof(commands) / sizeof(commands[0]); i++) {
+	for (size_t i = 0; (argc == 3 || argc == 4) && i < sizeof(commands) / sizeof(commands[0]);
+	     i++) {
 		struct place place;
 		int result;
 
 		if (strcmp(argv[1], commands[i].name) != 0)
 			continue;
 		result = place_find(argv[2], &place);
+		place.code_file = argv[3];
 		return result == BUNDLE_OK ? commands[i].run(&place) : result;
 	}
 	(void)fprintf(

@@ -27,6 +27,8 @@ static bool answer_record(struct setup_nodes *nodes, const char *keyword, char *
 		node->name = value;
 	} else if (strcmp(keyword, "address") == 0) {
 		node->address = value;
+	} else if (strcmp(keyword, "second-address") == 0) {
+		node->second_address = value;
 	} else if (strcmp(keyword, "agent") == 0) {
 		node->agent = value;
 	} else if (strcmp(keyword, "unfencing") == 0) {
@@ -104,6 +106,8 @@ void generate_clusternode(const struct setup_node *node, FILE *out)
 	if (node->address)
 		fprintf(out, " address=\"%s\"", node->address);
 	fputc('>', out);
+	if (node->second_address)
+		fprintf(out, "<altname name=\"%s\"/>", node->second_address);
 	if (node->agent)
 		fprintf(out,
 			"\n      <fence><method name=\"power\"><device name=\"%s-power\"/></method></fence>\n    ",
@@ -204,8 +208,11 @@ void generate_device_section(const char *timeouts, const char *settings, FILE *o
 
 void generate_node_section(const struct setup_node *node, FILE *out)
 {
-	fprintf(out, "\tnode {\n\t\tname: %s\n\t\tnodeid: %s\n\t\tring0_addr: %s\n\t}\n",
-		node->name, node->id, node->address ? node->address : node->name);
+	fprintf(out, "\tnode {\n\t\tname: %s\n\t\tnodeid: %s\n\t\tring0_addr: %s\n", node->name,
+		node->id, node->address ? node->address : node->name);
+	if (node->second_address)
+		fprintf(out, "\t\tring1_addr: %s\n", node->second_address);
+	fputs("\t}\n", out);
 }
 
 /*

@@ -17,10 +17,11 @@
 /** The answers for one node. */
 struct setup_node {
 	const char *id, *name;
-	const char *address; /* NULL if the name is to be used as the address */
-	const char *agent;   /* the fence agent; NULL if the node has no fence device */
-	bool unfencing;	     /* the agent cuts the node off from storage, so it needs unfencing */
-	char **parameter;    /* the parameters of the fence device, each as KEY=VALUE */
+	const char *address;	    /* NULL if the name is to be used as the address */
+	const char *second_address; /* for corosync's link 1; NULL if there is only one link */
+	const char *agent;	    /* the fence agent; NULL if the node has no fence device */
+	bool unfencing;	  /* the agent cuts the node off from storage, so it needs unfencing */
+	char **parameter; /* the parameters of the fence device, each as KEY=VALUE */
 	unsigned parameter_count;
 };
 
@@ -37,7 +38,7 @@ struct setup_nodes {
  *
  * Each line is a keyword, a space and a value that extends to the end of the line. "node ID" begins
  * a node. It is followed by "name NAME", and optionally by "address ADDRESS", "agent AGENT",
- * "unfencing yes" and any number of "parameter KEY=VALUE".
+ * "second-address ADDRESS", "unfencing yes" and any number of "parameter KEY=VALUE".
  *
  * @param[out] ret  the nodes; release it with setup_nodes_free(), also after a failure
  * @return false if the input is malformed or has no nodes or too many, or if memory runs out

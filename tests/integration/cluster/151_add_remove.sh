@@ -259,7 +259,9 @@ qdisk-saved-pcmk_delay_max=30s qdisk-saved-priority-fencing-delay=60" ]
 add_enables_early_fencing_and_removes_delays() {
 	cib_is_adapted
 	refute grep s3cret "$RIG_ST/said"
-	fails add --yes
+	succeeds add --yes
+	said '^Nothing to do'
+	fails add --label other --yes
 	said 'already has a quorum disk; nothing was changed'
 }
 
@@ -304,8 +306,8 @@ add_fast_shortens_the_token_and_the_timeouts_that_depend_on_it() {
 		grep -q 'totem.consensus (u32) = 1200$' "$RIG_ST/keys"
 		grep -q 'device.timeout (u32) = 2000$' "$RIG_ST/keys"
 	done
-	fails add /dev/qlun --fast --yes
-	said 'already has a quorum disk; nothing was changed'
+	succeeds add /dev/qlun --fast --yes
+	said '^Nothing to do'
 }
 
 qdiskd_refuses_to_start_with_wait_for_all() {

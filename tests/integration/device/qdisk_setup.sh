@@ -113,7 +113,7 @@ second_node() {
 		grep -q 'ip="192.0.2.2" passwd="a &quot;&lt;b&gt; &amp;c" x="1"' "$tmp/n2/etc/cluster/cluster.conf" || because "$(cat "$tmp/n2/etc/cluster/cluster.conf")" || return 1
 	grep -q '<unfence><device name="n2-power" action="on"/></unfence>' "$tmp/n2/etc/cluster/cluster.conf" || because "nothing lets n2 in again" || return 1
 	grep -q "<quorumd label=.alpha. uuid=.$(uuid)./>" "$tmp/n2/etc/cluster/cluster.conf" || because "the disk has no uuid there" || return 1
-	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && refuses "has already joined" join 2
+	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && join 2 > "$tmp/out" && said "has already joined"
 }
 uuid() { "$BUILD/qdisk-bundle" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
@@ -160,6 +160,37 @@ killed_hard() { # the join bundle stays on the disk; the next run erases it even
 	! wait "$first" 2> /dev/null && wait_for 20 node_is_gone && ! spare_is_empty > /dev/null || because "it was not killed in time" || return 1
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined" && spare_is_empty
+}
+code_file_write() { (umask 077 && echo "$1" > "$tmp/code"); }
+unattended() { # join starts first, and both commands are repeated
+	local joining secret=Zx8/Qm3+Lr7wT1vB9nKd4 join=(node 2 "$BUILD/qdisk-tool" join "$dev" --code-file "$tmp/code")
+	fixture_reset
+	code_file_write $secret
+	"${join[@]}" > "$tmp/joining" 2>&1 < /dev/null &
+	joining=$!
+	wait_for 60 grep -qs Waiting "$tmp/joining" || return 1
+	setup 1 "$dev" "${answers[@]}" --code-file "$tmp/code" > "$tmp/first" 2>&1 &
+	wait $joining && echo 1,2 > "$tmp/up" && wait $! && ! grep -F $secret "$tmp/first" "$tmp/joining" &&
+		cmp "$tmp"/n[12]/etc/corosync/authkey || because "$(cat "$tmp/first" "$tmp/joining")" || return 1
+	rm "$tmp/services"
+	setup 1 "$dev" "${answers[@]}" --code-file "$tmp/code" > "$tmp/out" && said "Nothing to do" &&
+		"${join[@]}" > "$tmp/out" && said "Nothing to do" && [ ! -e "$tmp/services" ] &&
+		refuses "is not named beta" setup 1 "$dev" --name beta &&
+		refuses "n2 has other addresses" setup 1 "$dev" --node "n2 10.99.0.7"
+}
+bad_code_file() {
+	local join=(node 2 "$BUILD/qdisk-tool" join "$dev" --code-file "$tmp/code")
+	code_file_write Zx8/Qm3+Lr7wT1vB9nKd4
+	refuses "does not have the code that setup is using" "${join[@]}" && code_file_write password &&
+		refuses "20 to 256 random" "${join[@]}" && chmod 644 "$tmp/code" &&
+		refuses "other users have access" "${join[@]}" && rm "$tmp/code" && untouched 2
+}
+dry_run_with_two_links() {
+	local options=(--show --name alpha --fence "n1 none" --fence "n2 fence_x passwd=s3cret" --node "n1 10.99.0.1 10.98.0.1")
+	fixture_reset
+	refuses "give one to all nodes or to none" setup 1 "$dev" "${options[@]}" --node "n2 10.99.0.2" &&
+		setup 1 "$dev" "${options[@]}" --node "n2 10.99.0.2 10.98.0.2" > "$tmp/out" && said "ring1_addr: 10.98.0.2" &&
+		! grep s3cret "$tmp/out" && untouched 1 lun && [ -z "$(find "$tmp"/n1/{etc,lib} -mindepth 1)" ]
 }
 services_fail() { # running the command again resumes the setup
 	fixture_reset
@@ -461,6 +492,7 @@ check setup_token_writes_that_token_and_matching_timeouts token
 check setup_prints_join_code_and_waits setup_begin
 check join_fails_without_code no_code
 check join_fails_after_three_wrong_codes wrong_code
+check join_rejects_a_wrong_weak_or_public_code_file bad_code_file
 check join_code_expires_after_15_minutes old_code
 check join_rejects_machine_with_address_of_first_node twin
 check join_rejects_machine_not_in_node_list stranger
@@ -470,6 +502,9 @@ check adding_node_reloads_only_after_running_nodes_have_new_files third_node
 check adding_node_resumes_after_interruption fourth_node
 check killed_setup_leaves_nothing_on_the_disk killed
 check setup_killed_hard_is_cleaned_up_by_the_next_one killed_hard
+check unattended_setup_and_join_can_be_repeated unattended
+check dry_run_shows_two_links_and_changes_nothing dry_run_with_two_links
+check dry_run_with_pacemaker_shows_two_links_and_changes_nothing with_pacemaker dry_run_with_two_links
 check setup_resumes_after_services_failed_to_start services_fail
 check setup_undo_restores_previous_files undone
 check password_keeps_its_equals_signs password_with_equals_sign
