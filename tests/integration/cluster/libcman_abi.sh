@@ -102,15 +102,9 @@ link_resolves() (cd "$dir/root/opt/qdisk/share/man" && grep -q "^\.Nm $1" "$(sed
 for heuristic in ping link san owner; do
 	check "installed_man_page_of_qdisk_${heuristic}_is_a_valid_link" link_resolves "qdisk-$heuristic"
 done
-# libaio.so.1 has another name on Debian 13, so a program that needs it would stop working
-# after an upgrade.
-installed_programs_need_no() {	# LIBRARY
-	# Select the ELF files, because some of the programs are scripts.
-	grep -laP '^\x7fELF' "$dir"/root/opt/qdisk/sbin/* "$dir"/root/opt/qdisk/libexec/qdisk/* |
-		xargs readelf -d > "$dir/needed" &&
-		grep -q 'File: .*/qdiskd$' "$dir/needed" && ! grep "$1" "$dir/needed"
-}
-check installed_programs_do_not_link_libaio installed_programs_need_no libaio
+# RHEL ships no libaio.a, and a static copy would put LGPL code into our packages.
+check installed_daemon_links_libaio_dynamically \
+	grep -q 'NEEDED.*libaio' <(readelf -d "$dir/root/opt/qdisk/sbin/qdiskd")
 check install_respects_libdir install_there /usr libdir=/usr/lib64
 check installed_library_elsewhere_serves_a_program program_builds_and_runs /usr/lib64
 
