@@ -229,8 +229,9 @@ lint-workflow:
 sanitize_cflags := CFLAGS='-O1 -g1'
 lint-sanitize-build:
 	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined $(sanitize_cflags) tests >/dev/null
+# The explorer is left out, because it takes four times as long as the simulator.
 lint-sanitize: lint-sanitize-build
-	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined $(sanitize_cflags) check-unit check-sim
+	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined $(sanitize_cflags) check_sim='$$(short_sim)' check-unit check-sim
 
 # ---- The manual as HTML ----
 

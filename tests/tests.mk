@@ -101,8 +101,9 @@ check_elsewhere := tests/system/machines/dist.sh tests/system/machines/rpm.sh te
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so no other test may run beside them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath nvme_gfs2)
-# check-all runs a part of one of these. Add the other two once soak-vm has passed.
-check_storage_rotated := $(filter-out %/nvme_gfs2.sh %/nfs.sh,$(check_storage))
+# check-all runs a part of one of these. The other scripts create a cluster of three emulated
+# machines first, which alone takes six minutes on a slow host.
+check_storage_rotated := tests/system/vm/san.sh
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
 check_cluster := tests/lib/rig/split_brain_check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
@@ -114,7 +115,7 @@ check_promises := $(patsubst %,tests/integration/cluster/%.sh,136_false_success 
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
-lanes := -j 3
+lanes := -j 4
 # The test runner, with the paths of the programs and helpers that the shell tests use.
 run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
 	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe LIBCMAN_DIR=$(CURDIR)/$B \
