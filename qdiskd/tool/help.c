@@ -26,6 +26,7 @@ static const char overview_help[] =
 	"  test-disk    test whether a device is suitable as a quorum disk\n"
 	"  test-fence   query the fence devices, without fencing any node\n"
 	"  metrics      print metrics for Prometheus\n"
+	"  report       collect an archive for a support request\n"
 	"\n"
 	"Administering:\n"
 	"  set          change settings on all nodes\n"

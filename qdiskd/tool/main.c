@@ -121,6 +121,7 @@ const struct command commands[] = {
 	{ "remove", .script = "qdisk-add" },
 	{ "set", .script = "qdisk-change" },
 	{ "remove-node", .script = "qdisk-change" },
+	{ "report", .script = "qdisk-report" },
 	{ "status", "gjwv", 0, 0, status, NULL, NULL },
 	{ "why", "cSHvj", 0, 1, tool_why, NULL, NULL },
 	{ "check", "cjv", 0, 0, cmd_check, NULL, NULL },

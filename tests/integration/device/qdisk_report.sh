@@ -1,0 +1,51 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# Tests that "qdisk-tool report" removes planted secrets, on a node without daemons. Needs root.
+[[ $EUID != 0 || ${1-} = inside ]] || exec unshare --mount --net "$0" inside
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+[ $EUID = 0 ] || skip_all "needs root"
+tmp=$(mktemp -d) || exit 1
+trap clean_up EXIT
+mkdir -p "$tmp"/{bin,etc/{corosync,cluster},lib/pacemaker/cib}
+cp -a /etc/{alternatives,ld.so.cache,passwd,group} "$tmp/etc"
+mount --bind "$tmp/etc" /etc && mount --bind "$tmp/lib" /var/lib && mount -t tmpfs none /run || exit 1
+PATH=$tmp/bin:$BUILD:$PATH
+out=$tmp/qdisk-report
+
+echo ZZ_authkey > /etc/corosync/authkey
+printf '%s\n' '# ZZ_comment' 'totem {' 'key: ZZ_totem' 'token: 3000' '}' 'quorum {' 'device {' 'heuristics {' \
+	'exec_a: /bin/true -p ZZ_argument' '}' '}' '}' > /etc/corosync/corosync.conf
+cat > /etc/cluster/cluster.conf <<'EOF'
+<cluster name="alpha"><!-- <old a="ZZ_comment"/> -->
+<quorumd><heuristic program="A=ZZ_variable true"/></quorumd>
+<fencedevices><fencedevice ipaddr="192.0.2.9" passwd="ZZ%" unusual =
+'ZZ"&amp;>\.*[$(x)'/></fencedevices></cluster>
+EOF
+cat > /var/lib/pacemaker/cib/cib.xml <<'EOF'
+<cib><instance_attributes><nvpair value="ZZ&#xE4;&lt; b" name="unusual"/>
+<nvpair name="plug" value="outlet7"/><![CDATA[<ZZ_text>]]></instance_attributes></cib>
+EOF
+cat > "$tmp/bin/journalctl" <<'EOF'
+#!/bin/sh
+printf 'logged %s\n' ZZ_totem ZZ_argument ZZ_variable ZZ% 'ZZ"&>\.*[$(x)' 'ZZ\"&>\\.*[$(x)' 'ZZä< b' \
+	password=ZZ_old "Heuristic: 'probe ZZ_old' DOWN" harmless
+EOF
+chmod +x "$tmp/bin/journalctl"
+
+# report_is_clean NAME: create and unpack an archive, which must hold no planted secret.
+report_is_clean() { rm -rf "$out" && qdisk-tool report "$tmp/$1" && tar -C "$tmp" -xf "$tmp/$1" && ! grep -r ZZ "$out"; }
+facts_remain() {
+	grep token=3000 "$out/corosync.conf" && grep 192.0.2.9 "$out/cluster.conf" && grep outlet7 "$out/cib.xml" &&
+		grep 'logged harmless' "$out/journal" && grep "probe .* DOWN" "$out/journal"
+}
+existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
+
+plan 6
+check secrets_are_removed report_is_clean first
+check other_facts_remain facts_remain
+check archive_is_private test "$(stat -c %a "$tmp/first")" = 600
+check dead_daemon_is_listed grep '^status:' "$out/MISSING"
+check existing_file_is_refused existing_file_is_refused
+echo '<broken' >> /etc/cluster/cluster.conf
+check malformed_file_leaks_nothing report_is_clean second
