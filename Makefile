@@ -17,6 +17,7 @@ mandir        ?= $(prefix)/share/man
 ocfdir        ?= $(prefix)/lib/ocf/resource.d
 unitdir       ?= $(prefix)/lib/systemd/system
 logrotatedir  ?= /etc/logrotate.d
+completiondir ?= $(datadir)/bash-completion/completions
 
 comma := ,
 B ?= build
@@ -218,7 +219,7 @@ lint-c:
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 lint-text:
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 # Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
 .PHONY: lint-workflow
@@ -283,6 +284,9 @@ install: all
 	$(INSTALL) -D -m 644 qdiskd/packages/ansible/qdisk.yml $(DESTDIR)$(datadir)/qdisk/ansible/qdisk.yml
 	$(INSTALL) -d $(DESTDIR)/etc/qdisk/events.d
 	$(INSTALL) -D -m 644 qdiskd/packages/qdisk.logrotate $(DESTDIR)$(logrotatedir)/qdisk
+	$(INSTALL) -D -m 644 qdiskd/packages/completion.bash $(DESTDIR)$(completiondir)/qdisk-tool
+	ln -sf qdisk-tool $(DESTDIR)$(completiondir)/qdiskd
+	ln -sf qdisk-tool $(DESTDIR)$(completiondir)/mkqdisk
 	for s in 3 5 7 8; do for m in man/*.$$s; do [ ! -e "$$m" ] || \
 		$(INSTALL) -m 644 "$$m" $(DESTDIR)$(mandir)/man$$s; done; done
 	echo '.so man7/qdisk-heuristics.7' > $B/heuristic-link.8

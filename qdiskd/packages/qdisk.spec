@@ -129,6 +129,7 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %{_sbindir}/qdisk-tool
 %{_sbindir}/qdiskd
 %{_libexecdir}/qdisk
+%{_datadir}/bash-completion
 %{_datadir}/qdisk
 %{_prefix}/lib/nagios/plugins/check_qdisk
 %{_prefix}/lib/ocf/resource.d/qdisk
