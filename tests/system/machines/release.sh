@@ -32,7 +32,7 @@ readme() { tar -xOf "$archive" --wildcards --no-wildcards-match-slash '*/README'
 # inside ROOT SCRIPT: run the script in this root file system, with the host's network.
 inside() {
 	# shellcheck disable=SC2016	# the inner shell expands it
-	unshare --mount sh -c 'mount -t proc proc "$0/proc" && exec chroot "$0" "$@"' "$1" \
+	unshare --mount sh -c 'mount -t proc proc "$0/proc" && mount -t devpts devpts "$0/dev/pts" && exec chroot "$0" "$@"' "$1" \
 		env -i PATH=/usr/sbin:/usr/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive sh -ec "$2"
 }
 

@@ -33,6 +33,7 @@ inside() { chroot "$1" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin LC_ALL=C.UTF-8 
 # on the root.
 build() {
 	mount -t overlay build -o "lowerdir=$clean,upperdir=$at/upper,workdir=$at/work" "$tools" &&
+		mount -t devpts -o newinstance,ptmxmode=666 devpts "$tools/dev/pts" &&
 		mount -t proc proc "$tools/proc" && sources_unpack "$tools" || return 1
 	cp /etc/resolv.conf "$tools/etc/resolv.conf"
 	echo force-unsafe-io > "$tools/etc/dpkg/dpkg.cfg.d/unsafe"
