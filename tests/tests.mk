@@ -115,7 +115,7 @@ check_promises := $(patsubst %,tests/integration/cluster/%.sh,136_false_success 
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
-lanes := -j 4
+lanes := -j 5
 # The test runner, with the paths of the programs and helpers that the shell tests use.
 run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
 	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe LIBCMAN_DIR=$(CURDIR)/$B \
