@@ -98,7 +98,8 @@ power_supply() {
 			if [ -e "$M/request.$n.0" ]; then rm "$M/request.$n.0" && machine_off $n; fi
 			[ -e "$M/request.$n.1" ] || continue
 			rm "$M/request.$n.1" && echo $n >> "$M/fenced"
-			[ -e "$M/n$n/power" ] || machine_on $n
+			# Do not wait for the boot, because the next request may arrive meanwhile.
+			[ -e "$M/n$n/power" ] || machine_on $n &
 		done
 	done
 }
