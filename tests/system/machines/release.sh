@@ -47,7 +47,6 @@ bare_system_is_installed() {
 # The second build, with the next patch level, is the one to which the nodes are upgraded.
 readme_builds_packages() {
 	local commands
-	[ ! -e "$at/packages" ] || return 0
 	[ -e "$at/builder" ] || cp -a "$at/bare" "$at/builder"
 	rm -rf "$at/builder/src" && mkdir "$at/builder/src" && commands=$(readme '(apt-get|make deb)') &&
 		tar -xf "$archive" --strip-components=1 -C "$at/builder/src" || return 1
@@ -237,7 +236,11 @@ step() {
 
 trap end EXIT
 step bare_system_is_installed
-step readme_builds_packages
+if [ -e "$at/packages" ]; then
+	skip readme_builds_packages "RELEASE_DIR already has packages"
+else
+	step readme_builds_packages
+fi
 step dependencies_are_downloaded
 step network_and_bmcs_start
 step readme_installs_packages
