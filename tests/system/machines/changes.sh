@@ -152,6 +152,11 @@ token_is_raised_and_lowered() {
 		page "Changing the token timeout" && said 'already have' &&
 		on 2 'qdisk-tool set token= --yes' && status_is timings.interval_ms 200
 }
+token_is() { everywhere "corosync-cmapctl -g runtime.config.totem.token | grep -qw $1"; }
+token_coefficient_is_raised_and_lowered() {
+	on 1 'qdisk-tool set token_coefficient=1000 --yes' && token_is 4000 && status_is timings.interval_ms 260 &&
+		on 2 'qdisk-tool set token_coefficient=0 --yes' && token_is 3000 && status_is timings.interval_ms 200
+}
 heuristic_is_added_and_removed() {
 	page "Adding a heuristic" && on 3 'qdisk-tool set score_link=2 --yes' && status_is heuristics.program,score 'qdisk-link eth0,2' &&
 		on 1 'qdisk-tool set exec_link= --yes' && status_is heuristics.program ''
@@ -222,6 +227,7 @@ part_setup() {
 	scenario nothing_changes_without_confirmation
 	scenario empty_values_restore_the_files
 	scenario token_is_raised_and_lowered
+	scenario token_coefficient_is_raised_and_lowered
 	scenario heuristic_is_added_and_removed
 	scenario unfinished_change_is_completed
 	scenario change_is_reverted_if_a_node_cannot_write
