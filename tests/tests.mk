@@ -99,11 +99,9 @@ fuzz_targets := label block history eventlog engine protocol clusterconf wire ru
 check_fuzz := tests/fuzz/smoke.sh
 check_elsewhere := tests/system/machines/dist.sh tests/system/machines/rpm.sh tests/sim/processors.sh
 check_vm := tests/system/vm/vm.sh
-# These take precedence over other processes, so no other test may run beside them.
-check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi mpath nvme_gfs2)
-# check-all runs a part of one of these. The other scripts create a cluster of three emulated
-# machines first, which alone takes six minutes on a slow host.
-check_storage_rotated := tests/system/vm/san.sh
+# These take precedence over other processes, so only virtual machine tests may run beside them. The
+# longest comes first. check-all runs a part of one of them.
+check_storage := $(patsubst %,tests/system/vm/%.sh,san nfs scsi gfs2 mpath nvme)
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
 check_cluster := tests/lib/rig/split_brain_check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
@@ -136,7 +134,7 @@ check-short: tests-short
 	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) \
 		$(check_promises) $(check_heuristics) $(check_device)
 check-whole: tests fuzz-programs
-	$(Q)$(as_root) VM_SCRIPTS="$(check_storage_rotated)" VM_SEED=$(VM_SEED) MUTANTS_ONE_IN=3 \
+	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(VM_SEED) MUTANTS_ONE_IN=3 \
 		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
 		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
 		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_cluster)
@@ -270,11 +268,13 @@ everyday: all $(helpers)
 soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
 	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
 
-# Run all scenarios that need a real kernel, in emulated virtual machines. They check that a node
-# self-fences or is reset whatever hangs, and how it handles storage failures.
+# Run all scenarios that need a real kernel, in virtual machines. They check that a node self-fences
+# or is reset whatever hangs, and how it handles storage failures. Only two scripts run at a time: a
+# node with less than about a third of a processor has no time left for Pacemaker.
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
-	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(check_vm) $(check_storage)
+	$(Q)$(as_root) BUILD=$(CURDIR)/$B tests/system/vm/image.sh debian >$B/vm.log 2>&1 || { tail $B/vm.log; exit 1; }
+	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(pairs) $(check_storage) $(check_vm)
 
 # Check libcman and its client programs for memory errors. First run the tests that do not depend on
 # speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were

@@ -170,6 +170,7 @@ service_survives() {
 	: > "$M/fenced"
 	"$1" "$2" && await_pause=0.2 await is_served_by $survivor || return 1
 	diag "n$master was the master; n$survivor served the client after $((SECONDS - began)) s" >&3
+	machine $survivor journalctl --output=short-precise --since "-$((SECONDS - began + 1))s" # for the step's log
 	await grep -x "$2" "$M/fenced" && cables_plug && await cluster_is_healthy && await client_is_served &&
 		[ "$(< "$M/n$survivor/boot")" = "$boot" ]
 }

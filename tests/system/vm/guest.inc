@@ -5,7 +5,7 @@
 # ---- Pacemaker ----
 
 # resource_create ID CLASS:PROVIDER:TYPE [NAME=VALUE...]: create a resource. Its timeouts are long,
-# because an emulated machine is slow.
+# because these machines are slow.
 resource_create() { resource_xml "$@" | cibadmin --create --scope resources --xml-pipe; }
 resource_xml() {
 	id=$1 provider=${2#*:}
@@ -21,7 +21,7 @@ resource_xml() {
 }
 resource_is_here() { crm_resource --quiet --resource "$1" --locate 2> /dev/null | grep -qx "$(uname -n)"; }
 
-# Allow fence agents and resource agents the time that they need on an emulated machine, and keep
+# Allow fence agents and resource agents the time that they need on a slow machine, and keep
 # Pacemaker from delaying its actions because of the load.
 pacemaker_timeouts_lengthen() {
 	until crm_attribute --type op_defaults --name timeout --update 300s; do sleep 5; done

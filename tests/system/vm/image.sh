@@ -1,11 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # image.sh tiny|debian: build the kernel, initramfs and root disk for the virtual machines, in
-# build/vm. The kernel is Debian's, from a layer on the root file system of tests/system/machines; nothing
-# is installed on the host.
+# build/vm. The kernel for QEMU is Debian's, from a layer on the root file system of
+# tests/system/machines. Nothing is installed on the host.
 #
 #   tiny    root.img has only what vm.sh needs, copied from the host and from build/.
-#   debian  debian.img is the Debian root file system with qdisk installed, for all other tests.
+#   debian  debian.img is the Debian root file system with qdisk installed, for all other tests. The
+#           directory uml has the kernel of User-mode Linux, which boots the same image.
 set -eu
 cd "$(dirname "$0")/../../.."
 build=${BUILD:-$PWD/build}
@@ -113,9 +114,22 @@ debian_trim() {
 	for unit in systemd-{logind,binfmt,sysusers,pstore,update-utmp,update-utmp-runlevel} modprobe@{drm,efi_pstore,fuse,loop}; do
 		ln -sf /dev/null "$units/$unit.service"
 	done
+	rm -f "$debian"/lib/udev/rules.d/*-{alsa,autosuspend,btrfs,camera,cdrom_id,drm,evdev,fido-id,input,input-id,joystick,mouse,sensor,serial,sound-card,touchpad,v4l}.rules
 	rm -rf "$debian"/etc/{init.d/*,rc?.d/*,network/if-*.d/*}
 	find "$debian/lib/systemd/system-generators" -type f ! -name systemd-fstab-generator -delete
 	rm -rf "$debian"/lib/modules/*/kernel/{sound,arch/x86/kvm,drivers/{acpi,ata,block/floppy.ko,cdrom,gpu,i2c,input,media,net/{ethernet,wireless}}}
+}
+
+# The image also boots under User-mode Linux, whose kernel is a program for the host. That kernel and
+# its libraries come from Debian 13. In the version of Debian 12, a child process can overwrite the
+# memory that its parent has marked with MADV_DONTFORK, as qdiskd does with its I/O buffers.
+uml_install() {
+	if [ ! -e "$vm/uml" ]; then
+		rm -rf "$vm/uml.new"
+		mmdebstrap --variant=extract --include=user-mode-linux trixie "$vm/uml.new"
+		mv "$vm/uml.new" "$vm/uml"
+	fi
+	cp -a "$vm"/uml/usr/lib/uml/modules/* "$debian/lib/modules/"
 }
 
 # Prepare the Debian image. Unlike a container, a virtual machine needs udev and kernel modules.
@@ -124,6 +138,7 @@ debian_make() {
 	install "$build/tests/vm/writer" "$debian/usr/sbin/"
 	install -D tests/system/vm/ocf_writer "$debian/usr/lib/ocf/resource.d/test/writer"
 	rm -f "$debian"/etc/systemd/system/systemd-{udevd,sysctl,modules-load}.service
+	uml_install
 	debian_trim
 	mkdir -p "$debian"/{etc/cluster,var/log/cluster}
 	sed -i 's/^node.startup = .*/node.startup = automatic/' "$debian/etc/iscsi/iscsid.conf"
@@ -131,9 +146,18 @@ debian_make() {
 	network_configure
 }
 
+# Several tests use the Debian image, and building it takes half a minute.
+debian_is_current() {
+	local newer
+	[ -e "$vm/debian.img" ] &&
+		newer=$(find Makefile qdiskd mkqdisk cman-shim include heuristics tests/system/vm/{image.sh,guest-boot,ocf_writer,writer.c} \
+			"$build/qdiskd" "$debian_root.kernel/ready" -newer "$vm/debian.img" -print -quit) && [ -z "$newer" ]
+}
+
 mkdir -p "$vm"
 exec 8> "$vm/lock"
 flock 8 # two tests may start at the same time
+[ "$1" != debian ] || ! debian_is_current || exit 0
 debian_mount
 rm -rf "$boot"
 mkdir -p "$boot"/{dev,sys,root}

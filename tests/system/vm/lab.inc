@@ -1,12 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
-# A cluster of emulated virtual machines, for tests that need a real kernel on every node and real
-# network storage. Source this file from the top of the source tree. Needs root and QEMU.
+# A cluster of virtual machines, for tests that need a real kernel on every node and real network
+# storage. Source this file from the top of the source tree. Needs root, but no hardware
+# virtualization.
 #
 # n1 and n2 are the nodes, and n9 is the storage server. All three run Debian with systemd. Machine
 # N has the address 192.0.2.N on the cluster network, and 10.77.1.N and 10.77.2.N on two storage
 # networks. The BMC of node N has the address 192.0.2.1N. The storage server has two empty disks,
-# /dev/vda and /dev/vdb, whose contents the host sees in $lab/quorum.img and $lab/data.img.
+# whose contents the host sees in $lab/quorum.img and $lab/data.img; see hypervisor.sh.
 #
 # A test script defines one function for each scenario, and ends with a call of lab_main.
 #
@@ -22,11 +23,15 @@ vm=$BUILD/vm
 # shellcheck source=tests/system/vm/vm.inc
 . tests/system/vm/vm.inc
 
+# User-mode Linux runs a cluster more than twice as fast as QEMU's emulation does. A script that
+# needs other drivers sets this variable to qemu.
+HYPERVISOR=uml
+
 SERVER=9
 SERVICE_ADDRESS=192.0.2.100
 
-# Corosync's token timeout. An emulated machine is about twenty times slower than its host. With the
-# default of 3000 ms, the heartbeats alone would take a quarter of its processor time.
+# Corosync's token timeout. A system call takes about twenty times longer on these machines than on
+# their host, and several machines share a processor. The default of 3000 ms is too short for that.
 TOKEN_MS=10000
 
 # ---- Commands and conditions ----
@@ -75,8 +80,8 @@ logged() { grep -aqE "$2" < <(log_of "$1"); }
 power() { tests/system/vm/power.sh "$lab/n$1" "$2"; }
 
 # pause MACHINE, resume MACHINE: freeze the machine and let it continue, as a hypervisor does.
-pause() { monitor "$lab/n$1" '{"execute": "stop"}'; }
-resume() { monitor "$lab/n$1" '{"execute": "cont"}'; }
+pause() { power "$1" pause; }
+resume() { power "$1" resume; }
 
 # cable MACHINE NETWORK up|down: network 0 is the cluster network, and 1 and 2 carry storage.
 cable() { in_switch ip link set "tap$1-$2" "$3"; }
@@ -87,15 +92,28 @@ partition() {
 }
 
 # power_cuts MACHINE: print how often the test or a fence agent has switched the machine off.
-power_cuts() { grep -c host-qmp-system-reset "$lab/n$1/events" || :; }
+power_cuts() { wc -l < "$lab/n$1/power_cuts"; }
 
-# resets MACHINE: print a number that grows whenever the machine is reset or loses power. It can grow
-# by more than one, because the firmware resets the machine again while it boots.
-resets() { grep -c '"RESET"' "$lab/n$1/events" || :; }
+# resets MACHINE: print a number that grows whenever the machine is reset or loses power.
+resets() { echo $(($(power_cuts "$1") + $(grep -ac 'Linux version' "$lab/n$1/console"))); }
 
 # fencings NODE: print how often a fence agent has switched the node on through its BMC, which is
 # the last step of each fencing. An agent omits the "off" if the node has no power anyway.
 fencings() { wc -l < "$lab/n$1/fencings"; }
+
+# power_history [NODE]: print how often the node, or else each node, has been reset and fenced.
+power_history() {
+	local node
+	for node in ${1:-1 2}; do echo "$(resets "$node") $(fencings "$node")"; done
+}
+
+# ---- iSCSI ----
+
+# lun_path NAME: print the path of this LUN on the nodes, over the first storage network.
+lun_path() { echo "/dev/disk/by-path/ip-10.77.1.9:3260-iscsi-iqn.2026-12.test:$1-lun-0"; }
+
+# Offer the two disks of the storage server as the LUNs "quorum" and "data".
+targets_start() { on $SERVER 'iscsi_export quorum /dev/ubdb; iscsi_export data /dev/ubdc'; }
 
 # ---- The cluster ----
 
@@ -111,7 +129,7 @@ cluster_setup() {
 		echo \$status > /run/setup.status) > /run/setup.out 2>&1 &
 		until grep -qs 'this code' /run/setup.out || [ -s /run/setup.status ]; do sleep 2; done
 		cat /run/setup.out" | tee "$lab/setup"
-	on 1 pacemaker_timeouts_lengthen &
+	on 1 '! command -v pacemakerd > /dev/null || pacemaker_timeouts_lengthen' &
 	on 2 "echo '$(sed -n 's/.*this code.*: *//p' "$lab/setup")' | qdisk-tool join $1"
 	on 1 'until [ -s /run/setup.status ]; do sleep 2; done; cat /run/setup.out; grep -qx 0 /run/setup.status'
 	wait $!
@@ -166,10 +184,12 @@ switch_start() {
 	} | in_switch ip -batch -
 }
 
-# machine_start MACHINE [QEMU-ARG...]
+# machine_start MACHINE [DISK-FILE...]
 machine_start() {
 	local dir=$lab/n$1
-	mkdir "$dir" && touch "$dir/console" "$dir/fencings" && echo on > "$dir/power" && debian_on "$dir" "$@"
+	mkdir "$dir" && touch "$dir"/{console,fencings,power_cuts} && echo on > "$dir/power" && taps_create "$1" || return 1
+	# shellcheck disable=SC2086	# a list of words
+	$under setpriv --pdeathsig TERM unshare --mount tests/system/vm/hypervisor.sh "$HYPERVISOR" "$vm" "$dir" "$@" > "$dir/out" 2>&1 &
 }
 
 # node_bmc_start NODE: run a BMC that speaks IPMI over the cluster network.
@@ -180,17 +200,13 @@ node_bmc_start() {
 	$under "${with_priority[@]}" ipmi_sim -n -c "$dir/lan.conf" -f "$dir/commands" -s "$dir/state" > "$dir/out" 2>&1 &
 }
 
-# Only one such cluster runs on a host at a time, because two would take the processors away from
-# each other whatever their priority. A second test waits here.
 lab_begin() {
-	exec 7> /run/lock/qdisk-lab && flock 7 || return 1
 	image debian
 	lab=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-lab.XXXXXX") || return 1
 	trap lab_end EXIT
 	trap 'exit 1' INT TERM HUP
 	truncate -s 16M "$lab/quorum.img" && truncate -s 256M "$lab/data.img" && switch_start &&
-		machine_start $SERVER -drive "if=virtio,format=raw,cache=unsafe,file=$lab/quorum.img" \
-			-drive "if=virtio,format=raw,cache=unsafe,file=$lab/data.img" &&
+		machine_start $SERVER "$lab/quorum.img" "$lab/data.img" &&
 		machine_start 1 && machine_start 2 && node_bmc_start 1 && node_bmc_start 2
 }
 
@@ -199,7 +215,7 @@ lab_end() {
 	# shellcheck disable=SC2046	# a list of processes
 	kill $(jobs -p)
 	wait
-	if [ "$tap_failed" = 0 ]; then rm -rf "$lab"; else rm -f "$lab/data.img"; fi
+	if [ "$tap_failed" = 0 ]; then rm -rf "$lab"; else rm -f "$lab"/{data,n?/root}.img; fi
 } 2> /dev/null
 
 # booted MACHINE...: wait until the machines accept commands.

@@ -1,38 +1,38 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# power.sh: turns a virtual machine of lab.inc on or off.
+# power.sh: turns a virtual machine of hypervisor.sh on or off, or pauses it.
 #
-#	power.sh DIR on|off			for the tests
+#	power.sh DIR on|off|pause|resume	for the tests
 #	power.sh DIR get power | set power 0|1	for the machine's BMC, as ipmi_sim calls it
 #
-# QEMU keeps running while the machine is off, because it holds the changes to the root disk. The
-# machine is stopped and reset instead, so that it boots when it continues.
+# Each power cut adds a line to DIR/power_cuts. Each power-on by the BMC adds one to DIR/fencings.
 set -u
 dir=$1
 shift
-# shellcheck source=tests/system/vm/vm.inc
-. "$(dirname "$0")/vm.inc"
 exec 9> "$dir/power.lock"
 flock 9
 
 is_on() { [ "$(< "$dir/power")" = on ]; }
-resets() { grep -c '"RESET"' "$dir/events"; }
+state_set() { echo "$1" > "$dir/power.new" && mv "$dir/power.new" "$dir/power"; }
 
-# The machine counts as off only after QEMU has confirmed the reset.
+# Print the first process of the machine's PID namespace. Its child runs the machine's kernel.
+namespace_init() { [ -s "$dir/running" ] && pgrep -P "$(< "$dir/running")" -x sh; }
+
+# The machine counts as off only after all its processes have ended. The lock keeps its BMC from
+# reporting the new state before that.
 switch_off() {
-	local before
+	local init
 	is_on || return 0
-	before=$(resets)
-	monitor "$dir" '{"execute": "stop"} {"execute": "system_reset"}'
-	while [ "$(resets)" = "$before" ]; do
-		[ $SECONDS -lt 60 ] || return 1
+	state_set off
+	while [ -e "$dir/running" ]; do
+		! init=$(namespace_init) || kill -KILL "$init" 2> /dev/null
 		sleep 0.05
 	done
-	echo off > "$dir/power"
+	date >> "$dir/power_cuts"
 }
 switch_on() {
-	monitor "$dir" '{"execute": "cont"}'
-	echo on > "$dir/power"
+	state_set on
+	until [ -e "$dir/running" ]; do sleep 0.05; done
 }
 
 case $* in
@@ -40,4 +40,6 @@ off | "set power 0") switch_off ;;
 on) is_on || switch_on ;;
 "set power 1") is_on || { date >> "$dir/fencings" && switch_on; } ;;
 "get power") if is_on; then echo power:1; else echo power:0; fi ;;
+pause) pkill -STOP -P "$(namespace_init)" ;;
+resume) pkill -CONT -P "$(namespace_init)" ;;
 esac

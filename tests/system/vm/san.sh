@@ -59,7 +59,7 @@ lun_on() {
 lun_do() { "$BUILD/tests/rig/faultlun" ctl "$M/lun.sock" "$@" > "$M/lun.said"; }
 target_on() {
 	# shellcheck disable=SC2086	# a list of words
-	$under tgtd -f --iscsi "portal=10.77.1.254:3260,portal=10.77.2.254:3260" > "$lab/tgtd" 2>&1 &
+	$under "${with_priority[@]}" tgtd -f --iscsi "portal=10.77.1.254:3260,portal=10.77.2.254:3260" > "$lab/tgtd" 2>&1 &
 	tgtd=$!
 	await tgtadm --mode sys --op show > "$lab/tgtadm" 2>&1 &&
 		tgtadm --lld iscsi --mode target --op new --tid 1 -T iqn.2026-12.test:quorum &&

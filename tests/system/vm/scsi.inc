@@ -6,10 +6,6 @@
 # The quorum disk and the data disk are LUNs of LIO on the storage server. The service is writer.c.
 # The host judges the result from the image of the data disk.
 
-# lun_path NAME: print the path of this LUN on the nodes, over the first storage network.
-lun_path() { echo "/dev/disk/by-path/ip-10.77.1.9:3260-iscsi-iqn.2026-12.test:$1-lun-0"; }
-targets_start() { on $SERVER 'iscsi_export quorum /dev/vda; iscsi_export data /dev/vdb'; }
-
 # keys_are NODES: succeed if exactly these nodes, such as "n1 n2", have a key on the data disk.
 keys_are() {
 	local keys

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
-# Runs emulated virtual machines with the kernel and initramfs built by image.sh and an i6300esb
-# watchdog. Source it after tap.sh, from the top of the source tree. $vm is the working directory.
+# Runs virtual machines with the kernels and images that image.sh builds. Source it after tap.sh, from
+# the top of the source tree. $vm is the working directory.
 plan_skip() { echo "1..0 # SKIP $*"; exit 0; }
 
 # image tiny|debian: build this image with image.sh. Skips the test if a tool is missing.
@@ -20,10 +20,12 @@ drive() {
 	echo "-drive if=none,id=$name-file,format=raw,file=$1,$3 -device scsi-hd,id=$name,drive=$name-file,scsi-id=$2"
 }
 
-# vm_on DIR KERNEL-ARGS QEMU-ARGS...: start a virtual machine, with the command prefixes $under and
-# ${prefix[@]} if they are set. Sets the PIDs $qemu and $socat. socat keeps one connection to QEMU's
-# monitor: commands go into the FIFO DIR/monitor, and replies and events are written to
-# DIR/events.
+qemu_command=(qemu-system-x86_64 -accel tcg -display none -nodefaults -smp 1 -device virtio-scsi-pci)
+
+# vm_on DIR KERNEL-ARGS QEMU-ARGS...: start QEMU with an i6300esb watchdog, and with the command
+# prefixes $under and ${prefix[@]} if they are set. Sets the PIDs $qemu and $socat. socat keeps one
+# connection to QEMU's monitor: commands go into the FIFO DIR/monitor, and replies and events are
+# written to DIR/events.
 vm_on() {
 	local dir=$1 append=$2
 	shift 2
@@ -31,9 +33,9 @@ vm_on() {
 	mkfifo "$dir/monitor"
 	exec 8<> "$dir/monitor" # keep the FIFO open so that its contents are not discarded
 	# shellcheck disable=SC2086	# a list of words
-	${under:-} "${prefix[@]}" timeout -k 5 7000 qemu-system-x86_64 -accel tcg -display none -nodefaults -smp 1 \
+	${under:-} "${prefix[@]}" timeout -k 5 7000 "${qemu_command[@]}" \
 		-kernel "$vm/vmlinuz" -initrd "$vm/initramfs.gz" -append "console=ttyS0 mitigations=off quiet $append" \
-		-qmp "unix:$dir/qmp,server=on,wait=off" -device virtio-scsi-pci -device i6300esb -action watchdog=reset "$@" > "$dir/qemu.out" 2>&1 &
+		-qmp "unix:$dir/qmp,server=on,wait=off" -device i6300esb -action watchdog=reset "$@" > "$dir/qemu.out" 2>&1 &
 	qemu=$!
 	until [ -S "$dir/qmp" ]; do
 		kill -0 "$qemu" || return 1
@@ -60,21 +62,40 @@ happened() { grep -q "\"event\": \"$2\"" "$1/events"; }	# DIR EVENT
 with_priority=(setsid setpriv --pdeathsig TERM nice -n -14 sh -c
 	'[ ! -e /proc/self/autogroup ] || echo -14 > /proc/self/autogroup; exec "$@"' sh)
 
-# debian_on DIR N [QEMU-ARG...]: boot the Debian image as machine nN, with one interface on each
-# bridge. Their ports are named tapN-0 to tapN-2. The console, with the journal, goes to DIR/console.
-debian_on() {
-	local dir=$1 n=$2 i words=() prefix=("${with_priority[@]}")
-	shift 2
+# taps_create N: give machine nN one port on each bridge. The ports are named tapN-0 to tapN-2.
+taps_create() {
+	local i
 	for i in 0 1 2; do
-		in_switch ip tuntap add "tap$n-$i" mode tap && in_switch ip link set "tap$n-$i" master "br$i" up || return 1
-		words+=(-netdev "tap,id=net$i,ifname=tap$n-$i,script=no,downscript=no")
-		words+=(-device "virtio-net-pci,netdev=net$i,mac=52:54:00:77:0$n:0$i,romfile=")
+		in_switch ip tuntap add "tap$1-$i" mode tap user nobody && in_switch ip link set "tap$1-$i" master "br$i" up || return 1
 	done
-	# shellcheck disable=SC2046	# a list of words
-	vm_on "$dir" "net.ifnames=0 init_on_alloc=0 cryptomgr.notests audit=0 apparmor=0 no_timer_check tsc=reliable norandmaps nokaslr \
-systemd.hostname=n$n systemd.show_status=0 systemd.journald.forward_to_console=1" \
-		-cpu qemu64 -M pc -m 768 -device virtio-rng-pci "${words[@]}" -serial "file:$dir/console" \
-		$(drive "$vm/debian.img" 1 snapshot=on) "$@"
+}
+mac_address() { echo "52:54:00:77:0$1:0$2"; }	# N NETWORK
+
+# debian_kernel_arguments N: print the kernel command line of machine nN. The journal goes to the
+# console, and the other arguments save time.
+debian_kernel_arguments() {
+	echo "net.ifnames=0 init_on_alloc=0 cryptomgr.notests audit=0 apparmor=0 selinux=0 no_timer_check tsc=reliable norandmaps nokaslr" \
+		"pty.legacy_count=0 printk.time=1 systemd.hostname=n$1 systemd.show_status=0 systemd.journald.forward_to_console=1"
+}
+
+# debian_qemu_arguments N: print QEMU's options for the processor, memory and network of machine nN.
+debian_qemu_arguments() {
+	local i
+	echo "-cpu qemu64 -M pc -m 768 -device virtio-rng-pci"
+	for i in 0 1 2; do
+		echo "-netdev tap,id=net$i,ifname=tap$1-$i,script=no,downscript=no"
+		echo "-device virtio-net-pci,netdev=net$i,mac=$(mac_address "$1" $i),romfile="
+	done
+}
+
+# debian_on DIR N: boot the Debian image as machine nN under QEMU, with a monitor and a watchdog. The
+# console goes to DIR/console. QEMU only reads the image, but its lock conflicts with that of
+# User-mode Linux.
+debian_on() {
+	local prefix=("${with_priority[@]}")
+	# shellcheck disable=SC2046	# lists of words
+	taps_create "$2" && vm_on "$1" "$(debian_kernel_arguments "$2")" $(debian_qemu_arguments "$2") \
+		-serial "file:$1/console" $(drive "$vm/debian.img" 1 snapshot=on,file.locking=off)
 }
 
 # vm_shell ADDRESS SCRIPT: run the script with "sh -e" on the machine with this address. Prints the
