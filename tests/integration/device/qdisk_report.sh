@@ -24,12 +24,16 @@ cat > /etc/cluster/cluster.conf <<'EOF'
 EOF
 cat > /var/lib/pacemaker/cib/cib.xml <<'EOF'
 <cib><instance_attributes><nvpair value="ZZ&#xE4;&lt; b" name="unusual"/>
-<nvpair name="plug" value="outlet7"/><![CDATA[<ZZ_text>]]></instance_attributes></cib>
+<nvpair name="plug" value="outlet7"/><![CDATA[<ZZ_text>]]>
+<nvpair name="username" value="fence"/><nvpair name="ip" value="https://bmc/?key=ZZ_url"/></instance_attributes>
+<meta_attributes><nvpair name="auth_token" value="ZZ_option"/></meta_attributes>
+<recipient value="ZZ_webhook"/><lrm_rsc_op exit-reason="ZZ_reason"/></cib>
 EOF
 cat > "$tmp/bin/journalctl" <<'EOF'
 #!/bin/sh
 printf 'logged %s\n' ZZ_totem ZZ_argument ZZ_variable ZZ% 'ZZ"&>\.*[$(x)' 'ZZ\"&>\\.*[$(x)' 'ZZä< b' \
-	password=ZZ_old "Heuristic: 'probe ZZ_old' DOWN" harmless
+	password=ZZ_old "Heuristic: 'probe ZZ_old' DOWN (3/3)" 'The heuristic "probe ZZ_old" failed' \
+	harmless 'fence node n2 success'
 EOF
 chmod +x "$tmp/bin/journalctl"
 
@@ -37,7 +41,8 @@ chmod +x "$tmp/bin/journalctl"
 report_is_clean() { rm -rf "$out" && qdisk-tool report "$tmp/$1" && tar -C "$tmp" -xf "$tmp/$1" && ! grep -r ZZ "$out"; }
 facts_remain() {
 	grep token=3000 "$out/corosync.conf" && grep 192.0.2.9 "$out/cluster.conf" && grep outlet7 "$out/cib.xml" &&
-		grep 'logged harmless' "$out/journal" && grep "probe .* DOWN" "$out/journal"
+		grep 'logged harmless' "$out/journal" && grep "probe .* DOWN (3/3)" "$out/journal" &&
+		grep 'fence node n2 success' "$out/journal" && ! grep '"fence"' "$out/cib.xml"
 }
 existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
 
