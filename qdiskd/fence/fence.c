@@ -75,7 +75,12 @@ job_log(const struct fence_job *job, enum fence_msg kind, const char *format, ..
 
 static void job_finish(struct fence_job *job, enum fence_outcome outcome)
 {
-	job_log(job, FENCE_MSG_END, "fence %s %s", job->name, fence_outcome_text(outcome));
+	if (job->dropped && outcome == FENCE_FAILED)
+		job_log(job, FENCE_MSG_END,
+			"fence %s canceled: the node has rebooted or has already been fenced",
+			job->name);
+	else
+		job_log(job, FENCE_MSG_END, "fence %s %s", job->name, fence_outcome_text(outcome));
 	job->state = FENCE_IDLE;
 	job->fence->done(job->fence->arg, job->node_id, fence_result_of(outcome));
 }
@@ -259,8 +264,7 @@ void fence_drop(struct fence *f, uint32_t node_id)
 	if (!fence_busy(f, node_id))
 		return;
 	job = &f->job[node_id - 1];
-	if (job->helper.running && !job->dropped)
-		runner_terminate(f->runner, job->helper.slot);
+	fence_helper_stop(&job->helper, f->runner);
 	job->dropped = true;
 }
 

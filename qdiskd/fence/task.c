@@ -239,7 +239,7 @@ static void helper_done(void *arg, const struct runner_result *result)
 
 	helper_line(helper);
 	helper->running = false;
-	if (!valid)
+	if (!valid && !helper->stopping)
 		helper->on_message(helper->arg, FENCE_MSG_PROBLEM,
 				   QDISK_FENCE " ended without a result");
 	helper->done(helper->arg, valid ? (enum fence_outcome)result->code : FENCE_FAILED,
@@ -269,9 +269,17 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	if (slot < 0)
 		return slot;
 	helper->running = true;
+	helper->stopping = false;
 	helper->slot = (uint32_t)slot;
 	helper->line_size = 0;
 	return 0;
+}
+
+void fence_helper_stop(struct fence_helper *helper, struct runner *runner)
+{
+	if (helper->running && !helper->stopping)
+		runner_terminate(runner, helper->slot);
+	helper->stopping = true;
 }
 
 void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)

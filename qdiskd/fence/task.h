@@ -113,6 +113,7 @@ struct fence_helper {
 	fence_outcome_fn done;
 	void *arg;
 	bool running;
+	bool stopping; /* fence_helper_stop() has been called */
 	uint32_t slot; /* in the runner, while the helper is running */
 	size_t line_size;
 	char line[FENCE_MSG_LEN + 1]; /* the message that is being received */
@@ -129,6 +130,12 @@ struct fence_helper {
  */
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms);
+
+/**
+ * Ask the helper, if it is running, to end as soon as that is safe. `done` is still called, with
+ * FENCE_FAILED if the task has no result by then.
+ */
+void fence_helper_stop(struct fence_helper *helper, struct runner *runner);
 
 /** Kill the helper, if it is running, without calling `done`. Never use this on a task that can
  * switch a device. */
