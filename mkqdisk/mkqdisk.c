@@ -49,7 +49,7 @@ static bool option_long(struct mk_options *o, const char *program, const char *n
 		     : strcmp(name, "overwrite") == 0  ? &o->overwrite
 		     : strcmp(name, "dry-run") == 0    ? &o->dry_run
 		     : strcmp(name, "candidates") == 0 ? &o->candidates
-		     : strcmp(name, "help") == 0       ? &o->help
+		     : strcmp(name, "help") == 0       ? &o->long_help
 						       : NULL;
 
 	if (flag)
@@ -85,6 +85,24 @@ static bool options_parse(int argc, char **argv, struct mk_options *ret)
 	return valid;
 }
 
+/* The output of -h is that of CMAN's mkqdisk, so only --help describes the options. */
+static const char options_help[] =
+	"\n"
+	"Label a shared block device, or a file on an NFS share, as a quorum disk.\n"
+	"\n"
+	"  -c DEVICE     the device or file to label\n"
+	"  -l LABEL      the label by which the nodes find it\n"
+	"  -y            do not ask for confirmation\n"
+	"  --overwrite   with -y, destroy the contents of a device that is not blank\n"
+	"  --force       label the device even if it is in use\n"
+	"  --dry-run     only run the safety checks\n"
+	"  -L            list all quorum disks\n"
+	"  -f LABEL      list the quorum disks with this label\n"
+	"  -d            also print the UUID of each listed disk\n"
+	"  --candidates  list the block devices that could become a quorum disk\n"
+	"\n"
+	"See mkqdisk(8).\n";
+
 static int run(int argc, char **argv)
 {
 	static const char usage[] = "usage: mkqdisk -L | -f <label> | -c <device> -l <label>";
@@ -97,8 +115,8 @@ static int run(int argc, char **argv)
 	 */
 	(void)options_parse(argc, argv, &o);
 	valid = options_parse(argc, argv, &o);
-	if (valid && o.help) {
-		printf("%s [-d]\n", usage);
+	if (valid && (o.help || o.long_help)) {
+		printf("%s [-d]\n%s", usage, o.long_help ? options_help : "");
 		return 0;
 	}
 	if (!valid || (!o.list && !o.find && !o.candidates && !o.device && !o.label)) {

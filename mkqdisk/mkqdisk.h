@@ -16,7 +16,7 @@
 
 /** The parsed command line. Strings are NULL if the option was not given. */
 struct mk_options {
-	bool list, help, yes, force, overwrite, dry_run, candidates;
+	bool list, help, long_help, yes, force, overwrite, dry_run, candidates;
 	const char *find;	     /* -f: the label to search for */
 	const char *device;	     /* -c: the device to label */
 	const char *label;	     /* -l: the label to write */

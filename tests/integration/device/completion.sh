@@ -28,5 +28,5 @@ check omits_options_of_other_commands offers "" qdisk-tool reload --wa
 check offers_nothing_for_an_unknown_command offers "" qdisk-tool nonsense -
 check leaves_file_names_to_bash offers "" qdisk-tool test-disk ""
 check completes_qdiskd offers --version qdiskd -f --v
-check completes_mkqdisk offers "--help -L -c -d -f -l" mkqdisk -
+check completes_mkqdisk offers "--candidates --dry-run --force --help --overwrite -L -c -d -f -l -y" mkqdisk -
 tap_done

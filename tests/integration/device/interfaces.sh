@@ -59,7 +59,7 @@ facts_exit() {
 	local name
 	for name in "${states[@]}" missing; do exit_of qdisk-tool status -s "$name"; done
 	for name in ill blocked missing; do exit_of check_qdisk -s $name; done
-	for name in qdisk-tool qdiskd check_qdisk; do exit_of $name --no-such-option; done
+	for name in qdisk-tool qdiskd mkqdisk check_qdisk; do exit_of $name --no-such-option; done
 	for name in minimal.xml missing; do exit_of qdiskd -t -c $name; done
 	exit_of qdisk-tool check -c missing
 	exit_of qdisk-tool test-disk ./missing 1
