@@ -62,7 +62,8 @@ loser_is() {
 
 survivor_recovers() {
 	await logged "$survivor" ': lock is granted'
-	[ "$(power_cuts "$loser")" -gt "$loser_cuts" ]
+	# The survivor must have known of the fencing before it got the lock.
+	log_of "$survivor" | sed '/: lock is granted/,$d' | grep -aE "fence n$loser success|Operation 'reboot' .*targeting n$loser .*: OK"
 	# GFS2 logs this only for a journal that was not clean. The journal may hold only revokes.
 	await on "$survivor" "dmesg | grep -E 'gfs2: .* Replayed [0-9]+ of [0-9]+ blocks'"
 	refute logged "$survivor" 'about to withdraw'

@@ -10,6 +10,7 @@
 # The machine runs whenever the file DIR/power contains "on"; see power.sh. Start this script in a
 # mount namespace of its own.
 set -u
+umask 022 # an unprivileged user reads the files
 kind=$1 images=$2 dir=$3 n=$4
 shift 4
 disks=("$@")
@@ -71,13 +72,18 @@ machine_run() {
 		< /dev/null > >(cat >> "$dir/console") 2>&1 &
 	echo $! > "$dir/running"
 	wait $!
-	rm "$dir/running"
 }
+
+is_on() { [ "$(< "$dir/power")" = on ]; }
 
 # shellcheck disable=SC2046	# a list of processes
 trap 'kill -KILL $(jobs -p) 2> /dev/null' EXIT
 trap 'exit 0' TERM
 "${kind}_prepare" || exit 1
 while sleep 0.1; do
-	[ "$(< "$dir/power")" != on ] || machine_run
+	is_on || continue
+	# power.sh sets the state and then looks for this file, so check the state again after creating it.
+	: > "$dir/running"
+	! is_on || machine_run
+	rm "$dir/running"
 done

@@ -8,6 +8,7 @@
 #   debian  debian.img is the Debian root file system with qdisk installed, for all other tests. The
 #           directory uml has the kernel of User-mode Linux, which boots the same image.
 set -eu
+umask 022 # User-mode Linux reads the files as an unprivileged user
 cd "$(dirname "$0")/../../.."
 build=${BUILD:-$PWD/build}
 vm=$build/vm

@@ -248,7 +248,7 @@ scenario() {
 }
 failure_explain() {
 	local n
-	for n in 1 2; do log_of $n | tail -n 15 | sed "s/^/n$n: /"; done
+	for n in $SERVER 1 2; do log_of "$n" | cat - "$lab/n$n/out" | tail -n 15 | sed "s/^/n$n: /"; done
 	tail -n 25 "$lab/$1.out"
 	echo "the consoles of the machines are in $lab"
 }

@@ -132,7 +132,8 @@ crm_install() {
 
 disk_is_removed_added_and_migrated() {
 	crm_install
-	on 1 "qdisk-tool remove --yes; rm $FILE"
+	on 1 "qdisk-tool remove --yes; rm $FILE" | tee "$lab/remove"
+	refute grep 'cannot be converted' "$lab/remove"
 	refute on 2 'systemctl is-active qdiskd'
 	on 1 'qdisk-tool add /mnt/nas/beta.qdisk --yes'
 	cluster_recovers
@@ -153,21 +154,27 @@ fencings_total() { echo $(($(fencings 1) + $(fencings 2))); }
 fencings_exceed() { [ "$(fencings_total)" -gt "$1" ]; }
 
 partition_leaves_one_survivor() {
-	local before resets_1 survivor=1
-	before=$(fencings_total) resets_1=$(resets 1)
+	local before survivor=1 history=([1]="$(power_history 1)" [2]="$(power_history 2)")
+	before=$(fencings_total)
 	partition on
 	await fencings_exceed "$before"
-	[ "$(resets 1)" = "$resets_1" ] || survivor=2
+	[ "$(power_history 1)" = "${history[1]}" ] || survivor=2
 	await service_is_on $survivor
 	await disk_works $survivor
 	partition off
 	cluster_recovers
 	[ "$(fencings_total)" = $((before + 1)) ]
+	[ "$(power_history $survivor)" = "${history[survivor]}" ]
 }
 
 service_survives_node_failure() {
-	node_fails "$(service_node)"
+	local loser before history
+	loser=$(service_node) before=$(fencings_total)
+	history=$(power_history $((3 - loser)))
+	node_fails "$loser"
 	cluster_recovers
+	[ "$(fencings_total)" = $((before + 1)) ]
+	[ "$(power_history $((3 - loser)))" = "$history" ]
 }
 
 # A buffered read waits for the daemon's direct I/O, and makes further direct I/O wait in
@@ -263,6 +270,9 @@ restored_copy_is_refused_until_relabeled() {
 
 preparation=(share_is_mounted setup_creates_and_preallocates_file)
 scenarios=(
+	disk_is_removed_added_and_migrated
+	partition_leaves_one_survivor
+	service_survives_node_failure
 	unsuitable_mounts_are_refused
 	tools_work_with_file
 	server_restart_blocks_no_daemon
@@ -271,8 +281,5 @@ scenarios=(
 	restored_copy_is_refused_until_relabeled
 	service_survives_node_failure_during_server_restart
 	daemon_stops_before_unmount
-	disk_is_removed_added_and_migrated
-	partition_leaves_one_survivor
-	service_survives_node_failure
 )
 lab_main "$@"

@@ -5,7 +5,7 @@
 # The setup is that of qdisk-storage(7), "NVMe over Fabrics". See lab.inc.
 #
 # Debian's User-mode Linux has no NVMe drivers, so these machines are emulated. They run without
-# Pacemaker, which has no part in these scenarios and would triple their duration.
+# Pacemaker and fence devices, which have no part in these scenarios and are slow under emulation.
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/system/vm/lab.inc
 . tests/system/vm/lab.inc
@@ -60,7 +60,7 @@ setup_creates_cluster_on_nvme() {
 		rm /usr/sbin/pacemakerd
 		modprobe nvme-tcp; nvme connect-all"
 	await on_nodes "test -b $QUORUM"
-	cluster_setup $QUORUM
+	cluster_setup $QUORUM 'n1 none' 'n2 none'
 }
 
 default_nvme_failover_time_is_a_warning() {
@@ -80,21 +80,25 @@ short_keep_alive_timeout_ends_failover_warning() {
 	path_findings_are 1 ''
 }
 
+# Without Pacemaker, a cluster of two nodes uses master_wins, so only the master casts the vote.
+master_votes() { status_is "$(master)" '.vote.state == "cast" and all(.nodes[]; .disk == "ok")'; }
+
 lost_nvme_path_is_reported_and_costs_no_vote() {
-	local node before master_before
+	local node before
+	await master_votes
 	node=$(master) before=$(power_history)
 	# With this policy, the path that fails is certain to carry heartbeats.
 	on "$node" 'echo round-robin | tee /sys/class/nvme-subsystem/*/iopolicy'
-	# qdiskd checks the paths a minute after its start, and then only every five minutes.
-	on "$node" 'qdisk-tool reexec'
-	# The re-exec may hand the master role over. Let that finish before the fault.
-	await status_is "$node" '.vote.state == "cast"'
-	master_before=$(master)
 	logs_mark
 	cable "$node" 1 down
 	await path_is "$node" 1 connecting
 	await logged "$node" 'quorum disk is responding again'
 	await path_findings_are "$node" path-lost
+	refute logged "$node" 'vote withdrawn|lost contact with quorum device'
+	[ "$(master)" = "$node" ]
+
+	# qdiskd checks the paths a minute after its start, and then only every five minutes.
+	on "$node" 'qdisk-tool reexec'
 	await logged "$node" 'a path to the quorum disk is down: .* has only 1 of 2 paths'
 	await status_is "$node" 'any(.problems[]; .name == "path-lost")'
 
@@ -105,10 +109,7 @@ lost_nvme_path_is_reported_and_costs_no_vote() {
 	cable "$node" 1 up
 	on "$node" 'nvme connect-all'
 	await path_findings_are "$node" ''
-	refute logged "$node" 'vote withdrawn|lost contact with quorum device'
-	await status_is 1 .safe
-	await status_is 2 .safe
-	[ "$(master)" = "$master_before" ]
+	await master_votes
 	[ "$(power_history)" = "$before" ]
 }
 

@@ -15,6 +15,12 @@ flock 9
 is_on() { [ "$(< "$dir/power")" = on ]; }
 state_set() { echo "$1" > "$dir/power.new" && mv "$dir/power.new" "$dir/power"; }
 
+# The limit ends the script if hypervisor.sh has gone.
+wait_a_moment() {
+	[ $SECONDS -lt 120 ] || exit 1
+	sleep 0.05
+}
+
 # Print the first process of the machine's PID namespace. Its child runs the machine's kernel.
 namespace_init() { [ -s "$dir/running" ] && pgrep -P "$(< "$dir/running")" -x sh; }
 
@@ -26,13 +32,13 @@ switch_off() {
 	state_set off
 	while [ -e "$dir/running" ]; do
 		! init=$(namespace_init) || kill -KILL "$init" 2> /dev/null
-		sleep 0.05
+		wait_a_moment
 	done
 	date >> "$dir/power_cuts"
 }
 switch_on() {
 	state_set on
-	until [ -e "$dir/running" ]; do sleep 0.05; done
+	until [ -e "$dir/running" ]; do wait_a_moment; done
 }
 
 case $* in

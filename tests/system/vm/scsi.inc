@@ -56,6 +56,8 @@ loser_pauses_until_takeover() {
 	on "$loser" 'kill -STOP $(systemctl show -P MainPID qdiskd corosync)'
 	pause "$loser"
 	writes $survivor
+	refute on "$loser" true
+	refute logged "$loser" 'reservation conflict'
 	resume "$loser"
 }
 
