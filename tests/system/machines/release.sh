@@ -155,10 +155,13 @@ cluster_is_healthy() {
 	machine 1 crm_resource --wait --timeout 30s
 }
 
-# service_move N: make node N the preferred one, as "pcs resource move" would.
+# service_move N: move the service to node N. It must not return there by itself after a failover,
+# because a fenced machine can boot again before the client has reached the survivor.
 service_move() {
-	has_service "$1" || machine "$1" crm_resource --resource address --move --node "n$1" || return 1
-	await is_served_by "$1" && await cluster_is_healthy
+	local resource=(machine "$1" crm_resource --resource address)
+	"${resource[@]}" --meta --set-parameter resource-stickiness --parameter-value 100 || return 1
+	has_service "$1" || "${resource[@]}" --move --node "n$1" || return 1
+	await is_served_by "$1" && "${resource[@]}" --clear && await cluster_is_healthy
 }
 
 # service_survives FAULT N: the fault hits node N while it runs the service. The other node must take
