@@ -346,7 +346,7 @@ while read -r f; do
 done <"$dir/files" 2>/dev/null | none scripts_are_executable_or_meant_to_be_sourced
 
 {
-	grep -E '\.([ch]|sh|inc|mk|pml|service|socket|timer)$|^\./man/' "$dir/files"
+	grep -E '\.([ch]|sh|inc|mk|pml|service|socket|timer|yml)$|^\./man/' "$dir/files"
 	find heuristics qdiskd tests -type f -perm -u+x
 } | xargs grep -L 'SPDX-License-Identifier: BSD-3-Clause' | none source_files_state_their_license
 

@@ -1,3 +1,4 @@
+# SPDX-License-Identifier: BSD-3-Clause
 # Prometheus alerting rules for the metrics of `qdisk-tool metrics`. Add this file to `rule_files`
 # in the Prometheus configuration. Each summary ends with a command to run on the affected node.
 groups:

@@ -12,7 +12,7 @@ next=${version%.*}.x
 # install_version VERSION: atomically replace the qdiskd binary, as dpkg does, with a copy that
 # reports this version.
 install_version() {
-	sed "s/$version/$1/g" "$RIG_BUILD/qdiskd" > "$RIG_ST/program/new"
+	sed "s/${version//./[.]}/$1/g" "$RIG_BUILD/qdiskd" > "$RIG_ST/program/new"
 	chmod 755 "$RIG_ST/program/new"
 	mv "$RIG_ST/program/new" "$RIG_ST/program/qdiskd"
 }

@@ -15,7 +15,7 @@
 PINNED_COMMIT=82a9a20b0a9d
 
 top=$(cd "$(dirname "$0")/../../.." && pwd)
-previous=$(git -C "$top" describe --tags --abbrev=0 --match 'v[0-9]*' 2> /dev/null) || previous=$PINNED_COMMIT
+previous=$(git -C "$top" describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2> /dev/null) || previous=$PINNED_COMMIT
 tree=$RIG_BUILD/version-$previous
 if [ ! -e "$tree/built" ]; then
 	git -C "$top" cat-file -e "$previous" 2> /dev/null || rig_skip "the history has no $previous"
