@@ -79,7 +79,7 @@ bmc_on() {
 	cat > "$M/chassis$1" <<-END
 		#!/bin/sh
 		case \$* in
-		"get power") if [ -e $M/n$1/power ]; then echo power:1; else echo power:0; fi ;;
+		"get power") if [ -e $M/firmware.$1 ] || [ -e $M/n$1/power ]; then echo power:1; else echo power:0; fi ;;
 		"set power "?) touch $M/request.$1.\$3 ;;
 		esac
 	END
@@ -89,17 +89,26 @@ bmc_on() {
 	nsenter -t "$M_SWITCH" -n ipmi_sim -n -c "$M/bmc$1/lan.conf" -f "$M/bmc$1/commands" -s "$M/bmc$1/state" &
 }
 
-# Carry out the requests of the BMCs. Each completed power cycle adds a line to $M/fenced.
+# requests_serve N: carry out the requests of this BMC. Each power cycle adds a line to $M/fenced.
+requests_serve() {
+	if [ -e "$M/request.$1.0" ]; then rm -f "$M/request.$1.0" "$M/firmware.$1" && machine_off "$1"; fi
+	[ -e "$M/request.$1.1" ] || return 0
+	rm "$M/request.$1.1" && echo "$1" >> "$M/fenced"
+	[ -e "$M/n$1/power" ] || touch "$M/firmware.$1"
+}
+
+# firmware_end N: boot the machine if it has been turned on, unless $M/slow_firmware exists. A real
+# server takes minutes to boot. A container could be back before Pacemaker has moved the service.
+firmware_end() {
+	[ -e "$M/firmware.$1" ] && [ ! -e "$M/slow_firmware" ] || return 0
+	machine_on "$1" & # do not wait for the boot, because the next request may arrive meanwhile
+	await_pause=0.05 await test -e "$M/n$1/power" && rm "$M/firmware.$1"
+}
+
 power_supply() {
 	local n
 	while sleep 0.2; do
-		for n in 1 2; do
-			if [ -e "$M/request.$n.0" ]; then rm "$M/request.$n.0" && machine_off $n; fi
-			[ -e "$M/request.$n.1" ] || continue
-			rm "$M/request.$n.1" && echo $n >> "$M/fenced"
-			# Do not wait for the boot, because the next request may arrive meanwhile.
-			[ -e "$M/n$n/power" ] || machine_on $n &
-		done
+		for n in 1 2; do requests_serve $n && firmware_end $n; done
 	done
 }
 
@@ -155,13 +164,10 @@ cluster_is_healthy() {
 	machine 1 crm_resource --wait --timeout 30s
 }
 
-# service_move N: move the service to node N. It must not return there by itself after a failover,
-# because a fenced machine can boot again before the client has reached the survivor.
+# service_move N: make node N the preferred one, as "pcs resource move" would.
 service_move() {
-	local resource=(machine "$1" crm_resource --resource address)
-	"${resource[@]}" --meta --set-parameter resource-stickiness --parameter-value 100 || return 1
-	has_service "$1" || "${resource[@]}" --move --node "n$1" || return 1
-	await is_served_by "$1" && "${resource[@]}" --clear && await cluster_is_healthy
+	has_service "$1" || machine "$1" crm_resource --resource address --move --node "n$1" || return 1
+	await is_served_by "$1" && await cluster_is_healthy
 }
 
 # service_survives FAULT N: the fault hits node N while it runs the service. The other node must take
@@ -171,11 +177,12 @@ service_survives() {
 	service_move "$2" || return 1
 	boot=$(< "$M/n$survivor/boot") master=$(machine 1 qdisk-tool status --get master) began=$SECONDS
 	: > "$M/fenced"
+	touch "$M/slow_firmware"
 	"$1" "$2" && await_pause=0.2 await is_served_by $survivor || return 1
 	diag "n$master was the master; n$survivor served the client after $((SECONDS - began)) s" >&3
 	machine $survivor journalctl --output=short-precise --since "-$((SECONDS - began + 1))s" # for the step's log
-	await grep -x "$2" "$M/fenced" && cables_plug && await cluster_is_healthy && await client_is_served &&
-		[ "$(< "$M/n$survivor/boot")" = "$boot" ]
+	await grep -x "$2" "$M/fenced" && rm "$M/slow_firmware" && cables_plug && await cluster_is_healthy &&
+		await client_is_served && [ "$(< "$M/n$survivor/boot")" = "$boot" ]
 }
 
 # ---- The upgrade ----
