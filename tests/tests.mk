@@ -101,7 +101,7 @@ check_elsewhere := tests/system/machines/dist.sh tests/system/machines/rpm.sh te
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so only virtual machine tests may run beside them.
 # check-all runs a part of one of them.
-check_storage := $(patsubst %,tests/system/vm/%.sh,nvme nfs san scsi gfs2 mpath)
+check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
 check_cluster := tests/lib/rig/split_brain_check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
@@ -269,13 +269,13 @@ soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
 	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
 
 # Run all scenarios that need a real kernel, in virtual machines. They check that a node self-fences
-# or is reset whatever hangs, and how it handles storage failures. Only two scripts run at a time: a
-# node with less than about a third of a processor has no time left for Pacemaker. nvme.sh needs
-# both processors, so it runs beside vm.sh, whose machine tolerates any delay.
+# or is reset whatever hangs, and how it handles storage failures. The machine of vm.sh tolerates any
+# delay, and uses the processor time that the other two scripts leave. Do not run more at a time: a
+# node with less than about a third of a processor has no time left for Pacemaker.
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(as_root) BUILD=$(CURDIR)/$B tests/system/vm/image.sh debian >$B/vm.log 2>&1 || { tail $B/vm.log; exit 1; }
-	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 $(pairs) $(check_vm) $(check_storage)
+	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 -j 3 $(check_vm) $(check_storage)
 
 # Check libcman and its client programs for memory errors. First run the tests that do not depend on
 # speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were

@@ -146,10 +146,10 @@ status_is() {
 # Print the ID of the master, as node 1 sees it.
 master() { on 1 'qdisk-tool status --get master'; }
 
-# Succeed if both nodes report that the cluster would survive a failure, and Pacemaker has both
-# nodes online and nothing to do.
+# Succeed if both nodes report that the cluster has a master and would survive a failure, and
+# Pacemaker has both nodes online and nothing to do.
 cluster_is_healthy() {
-	status_is 1 .safe && status_is 2 .safe && on 1 pacemaker_is_idle_with_both_nodes
+	status_is 1 '.safe and .master > 0' && status_is 2 '.safe and .master > 0' && on 1 pacemaker_is_idle_with_both_nodes
 }
 
 # Create the service, which is the resource "service": an address at which a client reaches a node.

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell of a machine
+# shellcheck disable=SC2317,SC2016,SC2119	# called by name; expanded by the shell of a machine; optional arguments
 # nvme.sh [SCENARIO...]: tests a cluster whose quorum disk is an NVMe/TCP namespace with two paths.
 # The setup is that of qdisk-storage(7), "NVMe over Fabrics". See lab.inc.
 #

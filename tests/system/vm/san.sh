@@ -253,9 +253,10 @@ scene one_session_is_enough_to_start start
 [ $# -gt 0 ] || set -- disk_is_reopened_under_new_device_name multipath_map_created_after_startup_is_adopted first_path_failure_causes_no_disruption ${RIG_LONG:+
 	second_path_failure_causes_no_disruption check_detects_queueing_on_real_multipath_map its_program_is_upgraded
 	both_paths_fail the_target_restarts the_nas_reboots_for_three_minutes disk_resize_causes_no_disruption foreign_scsi_reservation_causes_no_disruption
-	vm_pause_of_half_a_token_causes_no_disruption it_is_rebooted it_is_rebooted_while_its_disk_is_dead it_rejoins_when_disk_appears_after_boot
+	vm_pause_of_half_a_token_causes_no_disruption it_is_fenced_during_long_vm_pause
+	it_is_rebooted it_is_rebooted_while_its_disk_is_dead it_rejoins_when_disk_appears_after_boot
 	it_boots_while_a_portal_is_dead it_hangs_until_its_watchdog_resets_it
-	it_rejoins_after_forced_reboot its_kernel_panics it_is_fenced_during_long_vm_pause}
+	it_rejoins_after_forced_reboot its_kernel_panics}
 for name; do
 	case $name in it_* | its_*) scene "$name" causes_a_reset "$name" ;; *) scene "$name" causes_no_disruption "$name" ;; esac
 done
