@@ -57,14 +57,19 @@ lun_on() {
 	await test -s "$M/lun.loops" && M_LUN=$(cat "$M/lun.loops") && lun_do maxhang 600
 }
 lun_do() { "$BUILD/tests/rig/faultlun" ctl "$M/lun.sock" "$@" > "$M/lun.said"; }
+portal() { tgtadm --lld iscsi --mode portal --op "$1" --param "portal=$2"; }	# new|delete ADDRESS:PORT
+# Open the real portals last. Until tgtd has a target, it accepts each connection and closes it at
+# once, and open-iscsi may then never recover that session ("can't bind conn").
 target_on() {
+	local unused=192.0.2.254:3260
 	# shellcheck disable=SC2086	# a list of words
-	$under "${with_priority[@]}" tgtd -f --iscsi "portal=10.77.1.254:3260,portal=10.77.2.254:3260" > "$lab/tgtd" 2>&1 &
+	$under "${with_priority[@]}" tgtd -f --iscsi "portal=$unused" > "$lab/tgtd" 2>&1 &
 	tgtd=$!
 	await tgtadm --mode sys --op show > "$lab/tgtadm" 2>&1 &&
 		tgtadm --lld iscsi --mode target --op new --tid 1 -T iqn.2026-12.test:quorum &&
 		tgtadm --lld iscsi --mode logicalunit --op new --tid 1 --lun 1 -b "$M/lun.img" --blocksize 4096 &&
-		tgtadm --lld iscsi --mode target --op bind --tid 1 -I ALL
+		tgtadm --lld iscsi --mode target --op bind --tid 1 -I ALL &&
+		portal delete $unused && portal new 10.77.1.254:3260 && portal new 10.77.2.254:3260
 }
 target_off() { kill -9 "$tgtd"; wait "$tgtd"; } 2> /dev/null
 
