@@ -77,7 +77,9 @@ machines_begin() {
 	setsid unshare --net sleep infinity < /dev/null > /dev/null 2>&1 &
 	M_SWITCH=$!
 	until [ "$(readlink "/proc/$M_SWITCH/ns/net")" != "$(readlink /proc/self/ns/net)" ]; do sleep 0.05; done
-	in_switch ip link add br0 type bridge
+	# A bridge otherwise takes the MAC address of a port, and changes it when that machine loses
+	# power. A BMC with an address on the bridge would then be unreachable until ARP had recovered.
+	in_switch ip link add br0 address 52:54:00:77:ff:00 type bridge
 	in_switch ip link set br0 up
 	truncate -s 4M "$M/lun.img"
 	M_LUN=$(losetup --find --show "$M/lun.img")
