@@ -81,7 +81,7 @@ machines_install() {
 	for n; do
 		rm -rf "$M/n$n"
 		power_agent "$n" secret
-		cp "$debs"/qdisk_*.deb "$debs"/qdisk-pcs_*.deb "$M/n$n/upper/root/"
+		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$M/n$n/upper/root/"
 		machine_on "$n" && on "$n" 'dpkg -i /root/*.deb > /dev/null' || return 1
 	done
 }
