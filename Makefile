@@ -319,7 +319,7 @@ help:
 	@echo 'service        compare a service with and without a quorum disk under single faults; hours; CASES= selects some'
 	@echo 'everyday       check that transient faults stop no service; more than an hour'
 	@echo 'soak           run all long tests; many hours'
-	@echo 'soak-vm        self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; 45 minutes'
+	@echo 'soak-vm        self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
 	@echo 'explore        simulate every order of events in a small cluster with few faults; ten minutes'
 	@echo 'soak-sim       run the simulator with new seeds for SECONDS=180, on all processors'
 	@echo 'soak-memory    check that a million failed reads and ten thousand reloads leak no memory'
