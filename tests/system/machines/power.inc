@@ -60,13 +60,14 @@ power_switch() {
 	done
 }
 
-has_address() { machine "$1" ip -o addr show 2> /dev/null | grep -q 'inet 192.0.2.100/'; }
+has_address() { machine "$1" ip -o addr show 2> /dev/null | grep 'inet 192.0.2.100/' > /dev/null; }
 address_up() { has_address 1 || has_address 2; }
 
 # Cut the power of the node that has the address 192.0.2.100, wait until the other node takes the
 # address over, and bring the first node back. Reports the times of the fencing and the takeover.
 address_moves() {
 	local from=1 to=2 start end fenced
+	machine 1 crm_resource --wait --timeout 300s || return 1 # Pacemaker may still be moving the address
 	has_address 1 || { from=2; to=1; }
 	machine $to rm -f /root/power.log
 	start=$(date +%s%3N)
