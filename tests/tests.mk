@@ -271,7 +271,7 @@ soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
 # Run all scenarios that need a real kernel, in virtual machines. They check that a node self-fences
 # or is reset whatever hangs, and how it handles storage failures. The machine of vm.sh tolerates any
 # delay, and uses the processor time that the other two scripts leave. Do not run more at a time: a
-# node with less than about a third of a processor has no time left for Pacemaker.
+# node that gets too little processor time misses Pacemaker's timeouts and is fenced.
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(as_root) BUILD=$(CURDIR)/$B tests/system/vm/image.sh debian >$B/vm.log 2>&1 || { tail $B/vm.log; exit 1; }

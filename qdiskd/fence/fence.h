@@ -153,7 +153,8 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
  * End an operation early, because the node has rebooted or has been fenced in another way.
  *
  * The running agent completes, and devices that were turned off are turned on again. Nothing else
- * is started. The result is reported as usual. Does nothing if there is no operation.
+ * is started. The result is reported as usual, but a failure is logged as "canceled". Does nothing
+ * if there is no operation.
  */
 void fence_drop(struct fence *f, uint32_t node_id);
 

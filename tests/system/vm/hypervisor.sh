@@ -21,8 +21,8 @@ disks=("$@")
 # image that it has booted even if another test builds a new one.
 attach() { touch "$dir/$2" && mount --bind "$1" "$dir/$2"; }
 
-# The kernel and the processes of User-mode Linux wake each other at every system call. This is
-# several times faster if they share one processor. The two nodes get different ones.
+# The kernel and the processes of User-mode Linux wake each other at every system call. They share one
+# processor, so that no wakeup has to reach another one. The two nodes get different processors.
 processor_choose() {
 	local range allowed=()
 	for range in $(taskset -cp $$ | sed 's/.*: //; s/,/ /g'); do

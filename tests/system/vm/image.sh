@@ -122,8 +122,8 @@ debian_trim() {
 }
 
 # The image also boots under User-mode Linux, whose kernel is a program for the host. That kernel and
-# its libraries come from Debian 13. In the version of Debian 12, a child process can overwrite the
-# memory that its parent has marked with MADV_DONTFORK, as qdiskd does with its I/O buffers.
+# its libraries come from Debian 13. Under the version of Debian 12, qdiskd crashes with zeroed I/O
+# buffers, probably because that kernel lets a child overwrite memory marked with MADV_DONTFORK.
 uml_install() {
 	if [ ! -e "$vm/uml" ]; then
 		rm -rf "$vm/uml.new"
