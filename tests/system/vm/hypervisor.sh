@@ -65,10 +65,13 @@ qemu_prepare() {
 }
 
 # Run the machine until it loses power. Killing the first process of a PID namespace ends all others
-# at the same moment. The console is a pipe, because User-mode Linux cannot poll a file.
+# at the same moment. User-mode Linux needs /proc in its root directory. The console is a pipe,
+# because User-mode Linux cannot poll a file.
 machine_run() {
 	mkdir -p "$dir/proc"
-	unshare --pid --fork --kill-child --mount-proc="$dir/proc" sh -c '"$@"; :' sh "${with_priority[@]}" "${command[@]}" \
+	# shellcheck disable=SC2016	# the inner shell expands it
+	unshare --pid --fork --kill-child --mount-proc "$(dirname "$0")/../../lib/rig/no-sysrq.sh" \
+		sh -c 'mount --rbind /proc "$0" && "$@"; :' "$dir/proc" "${with_priority[@]}" "${command[@]}" \
 		< /dev/null > >(cat >> "$dir/console") 2>&1 &
 	echo $! > "$dir/running"
 	wait $!
