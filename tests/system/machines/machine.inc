@@ -98,7 +98,7 @@ machines_end() {
 	find "$M_CGROUP" -depth -type d -exec rmdir {} + 2> /dev/null
 } 2> /dev/null
 
-# machine_on N: power on, and wait until systemd responds. Files persist across power cycles.
+# machine_on N: power on, and wait until it has booted. Files persist across power cycles.
 machine_on() {
 	local d=$M/n$1
 	if [ ! -e "$d/root" ]; then
@@ -113,12 +113,14 @@ machine_on() {
 	machine_up "$1"
 }
 
-# machine_up N [BOOT]: wait until the machine runs, with a boot ID other than BOOT if that is given.
+# has_booted N: succeed if systemd has finished starting the machine, even if a unit has failed.
+has_booted() { [[ $(machine "$1" systemctl is-system-running 2> /dev/null) =~ running|degraded ]]; }
+
+# machine_up N [BOOT]: wait until the machine has booted, with a boot ID other than BOOT if that is given.
 machine_up() {
 	local i
 	for ((i = 0; i < 600; i++)); do
-		[ "$(cat "$M/n$1/boot" 2> /dev/null)" != "${2:-}" ] &&
-			machine "$1" systemctl is-system-running 2> /dev/null | grep -qE 'running|degraded|starting' && return
+		[ "$(cat "$M/n$1/boot" 2> /dev/null)" != "${2:-}" ] && has_booted "$1" && return
 		sleep 0.1
 	done
 	tail -n 20 "$M/n$1/console" | sed 's/^/# /'

@@ -201,12 +201,10 @@ lun_goes_last() {
 nocluster() {
 	echo nocluster > "$M/n2/words"
 	machine_reboot 2 || return 1
-	await settled 2
 	[ "$(state 2 qdiskd)" = inactive ] && [ "$(state 2 corosync)" = inactive ] || return 1
 	rm "$M/n2/words"
 	machine_reboot 2
 }
-settled() { machine "$1" systemctl is-system-running | grep -qE 'running|degraded'; }
 purge() {
 	local before
 	before=$(head -c 512 "$M/lun.img" | cksum)

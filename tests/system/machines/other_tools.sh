@@ -135,14 +135,13 @@ migration() {
 
 # ---- A new cluster ----
 
-has_booted() { [[ $(machine "$1" systemctl is-system-running) =~ running|degraded ]]; }
 disabled_node_stays_out() {
 	typed 2 'pcs cluster enable; pcs cluster stop' && unit_is 2 qdiskd inactive && typed 2 'pcs cluster disable' &&
-		machine_reboot 2 && await has_booted 2 && unit_is 2 corosync inactive && unit_is 2 qdiskd inactive &&
+		machine_reboot 2 && unit_is 2 corosync inactive && unit_is 2 qdiskd inactive &&
 		typed 2 'pcs cluster start' && await by_the_disk && await device_is 2 qdisk Connected
 }
 enabled_node_returns() {
-	typed 2 'pcs cluster enable' && machine_reboot 2 && await has_booted 2 && await by_the_disk &&
+	typed 2 'pcs cluster enable' && machine_reboot 2 && await by_the_disk &&
 		await device_is 2 qdisk Connected && unit_is 2 pacemaker active
 }
 
