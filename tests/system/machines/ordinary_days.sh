@@ -121,7 +121,8 @@ lun_comes_late() {
 	machine_reboot 2 || return 1
 	rm "$M/n2/no-lun"
 	await refused_for_the_lun || return 1
-	machine 2 mknod "$M_LUN" b 7 "${M_LUN#/dev/loop}"
+	machine 2 mknod "$M_LUN" b 7 "${M_LUN#/dev/loop}" && await by_the_disk || return 1
+	machine 2 systemctl --failed --no-legend | sed 's/^/# failed unit: /' | { ! grep .; }
 }
 # The quorum disk appears only after a slow multipathd has started. qdiskd must wait for that
 # instead of failing its first start.
