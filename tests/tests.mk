@@ -74,12 +74,12 @@ $(device_programs:%=$T/device/%): $T/device/%: $B/obj/tests/integration/device/%
 
 $(vm_programs): $T/vm/%: $B/obj/tests/system/vm/%.o
 	$(call link)
-$T/cluster/cs_probe $T/cluster/local_user $T/cluster/model_probe: $T/cluster/%: $B/obj/tests/integration/cluster/%.o $B/libqdisk.a
+$T/cluster/cs_probe $T/cluster/local_user $T/cluster/model_probe: $T/cluster/%: $$(call obj,$$(wildcard tests/integration/cluster/*/$$*.c)) $B/libqdisk.a
 	$(call link,$(libs))
-$T/cluster/cman_tool_probe: $B/obj/tests/integration/cluster/cman_tool_probe.o $B/libcman.so.3
+$T/cluster/cman_tool_probe: $B/obj/tests/integration/cluster/cman/cman_tool_probe.o $B/libcman.so.3
 	$(call link,$(libs) -L$B -lcman -Wl$(comma)-rpath$(comma)$(CURDIR)/$B)
 # Build these as an existing libcman client would be built: with only -Wall and -lcman.
-$T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integration/cluster/%.c include/libcman.h $B/libcman.so.3
+$T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integration/cluster/cman/%.c include/libcman.h $B/libcman.so.3
 	$(call say,CC,$<)
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) -Wall $(if $(WERROR),-Werror) $(CFLAGS) -Iinclude -o $@ $< $(LDFLAGS) -L$B -lcman -Wl$(comma)-rpath$(comma)$(CURDIR)/$B
@@ -103,13 +103,13 @@ check_vm := tests/system/vm/vm.sh
 # check-all runs a part of one of them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)
 check_everyday := tests/integration/transient_faults/everyday.sh
-check_cman := $(sort $(wildcard tests/integration/cluster/cman_tool_*.sh tests/integration/cluster/libcman_*.sh))
-check_cluster := tests/lib/rig/split_brain_check_test.sh tests/lib/rig/faultlun_test.sh tests/lib/rig/faults_test.sh \
+check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh tests/integration/cluster/cman/libcman_*.sh))
+check_cluster := $(sort $(wildcard tests/lib/rig/*_test.sh)) \
 	tests/integration/service/service.sh tests/integration/service/cable.sh \
-	$(filter-out tests/integration/cluster/cluster.sh $(check_cman),$(sort $(wildcard tests/integration/cluster/*.sh)))
+	$(filter-out $(check_cman),$(sort $(wildcard tests/integration/cluster/*/*.sh)))
 # One script for each guarantee in the README, run on real corosync. The longest comes first.
-check_promises := $(patsubst %,tests/integration/cluster/%.sh,136_false_success 110_watchdog 20_death 190_local_user 80_two_nodes 30_split \
-	libcman_data cman_tool_single)
+check_promises := $(patsubst %,tests/integration/cluster/%.sh,fencing/false_success fencing/watchdog quorum/node_failure \
+	security/local_user quorum/two_nodes quorum/partition cman/libcman_data cman/cman_tool_single)
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
@@ -198,18 +198,18 @@ traces: $T/sim
 # SEED, CAMPAIGN and PLAN.
 SECONDS ?= 180
 random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN) RANDOM_PLAN=$(PLAN) \
-	tests/integration/cluster/95_random.sh
+	tests/integration/cluster/random/random_faults.sh
 .PHONY: random soak soak-vm rounds everyday
 random: all $(helpers)
 	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) $(random)
 soak: all $(helpers) check-mutants soak-model soak-sim soak-memory soak-cman soak-vm explore
 	$(Q)$(as_root) RANDOM_SECONDS=1800 $(random)
-	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/149_changes.sh
+	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/configuration/task_sequences.sh
 	$(Q)$(as_root) tests/lib/tools/days 20
 	$(Q)$(MAKE) --no-print-directory everyday
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
 	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
-	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/integration/cluster/1[5-8]0_*.sh)"
+	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
 	$(Q)$(MAKE) --no-print-directory check-reproducible
 	$(Q)$(MAKE) --no-print-directory check-debian13
 	$(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
@@ -293,7 +293,7 @@ soak-cman-sanitized: $B/cman_tool $B/fence_node $B/ccs_config_validate $B/qdisk-
 
 # Run every cluster scenario ROUNDS times, and stop after the first round that fails.
 ROUNDS ?= 10
-ROUNDS_OF ?= $(filter-out %_random.sh %/everyday.sh,$(check_cluster)) $(check_cman)
+ROUNDS_OF ?= $(filter-out %/random_faults.sh,$(check_cluster)) $(check_cman)
 rounds: all $(helpers)
 	$(Q)for i in $$(seq $(ROUNDS)); do echo "round $$i"; \
 		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) $(ROUNDS_OF) || exit 1; done

@@ -296,7 +296,7 @@ for page in man/qdisk-*.7; do
 	awk '/^\.S[sh] / { at = $1 == ".Ss" ? substr($0, 5) : "" } at && /^[a-z0-9]*# / { print at }' "$page" | sort -u >"$dir/sections"
 	# shellcheck disable=SC2046	# a list of files
 	while read -r section; do
-		grep -qF -- "$section" $(grep -lF "${name%.7}(7)" tests/integration/{cluster,device}/*.sh tests/system/{machines,vm}/*.sh) /dev/null ||
+		grep -qF -- "$section" $(grep -lF "${name%.7}(7)" tests/integration/{cluster/*,device}/*.sh tests/system/{machines,vm}/*.sh) /dev/null ||
 			echo "$name, $section: no test types its commands"
 	done <"$dir/sections"
 done | none commands_of_tasks_run_in_a_test
@@ -323,7 +323,7 @@ fi
 { # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
 	grep -ohE '^(SCENARIO|TRACED_SCENARIO)\([A-Za-z0-9_]+' tests/sim/scenarios/*.c | cut -d '(' -f 2
-	grep -ohE '^[a-z0-9_]+\(\)' tests/integration/cluster/*.sh | tr -d '()'
+	grep -ohE '^[a-z0-9_]+\(\)' tests/integration/cluster/*/*.sh tests/lib/rig/rig_test.sh | tr -d '()'
 	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/sim/mutants/*.txt
 } >"$dir/tests"
 sed -n 's/^\s\+//p' tests/sim/properties.txt | sort -u >"$dir/cited"
@@ -410,10 +410,10 @@ grep -oE '\b(qdiskd|include|man|tests|heuristics|mkqdisk|cman-shim)/[A-Za-z0-9_*
 sed -n 's/^\t\([a-z][a-z_]*\)\t.*/\1/p' tests/fuzz/README >"$dir/table"
 find tests/fuzz -name 'fuzz_*.c' ! -name fuzz_params.c | sed 's|.*/fuzz_||; s|\.c$||' >"$dir/targets"
 same fuzz_targets_are_in_the_table tests/fuzz/README "$dir/table" tests/fuzz "$dir/targets"
-awk -F '\t+' 'NF > 2 { print $NF }' tests/integration/cluster/lun.txt | grep -oE '[a-z0-9_]{20,}' | sort -u >"$dir/table"
+awk -F '\t+' 'NF > 2 { print $NF }' tests/integration/cluster/disk/faults.txt | grep -oE '[a-z0-9_]{20,}' | sort -u >"$dir/table"
 [ -s "$dir/table" ] || echo none >"$dir/table"
 grep -rohwFf "$dir/table" --include='*.sh' --include='*.c' tests | sort -u | comm -23 "$dir/table" - |
-	sed 's/^/tests\/cluster\/lun.txt: there is no test /' | none tests_named_in_the_disk_fault_table_exist
+	sed 's/^/tests\/integration\/cluster\/disk\/faults.txt: there is no test /' | none tests_named_in_the_disk_fault_table_exist
 
 # ---- The systemd unit ----
 

@@ -9,8 +9,8 @@
 #   disk format        the *_documented_layout* tests in tests/unit/format
 #   check --json       tests/unit/check/test_check_output.c
 #   test-disk --json   qdisk_test.sh (selected members)
-#   why --json         ../cluster/147_why.sh (selected members)
-#   sending of events  ../cluster/146_events.sh and tests/unit/system/test_log.c
+#   why --json         ../cluster/diagnosis/why.sh (selected members)
+#   sending of events  ../cluster/diagnosis/events.sh and tests/unit/system/test_log.c
 #
 # Environment: BUILD  directory of the built programs (default build/)
 set -u

@@ -441,7 +441,7 @@ file_cluster() (
 )
 
 # ---- add: the checks that it makes before it queries votequorum ----
-# tests/integration/cluster/151_add_remove.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
+# tests/integration/cluster/configuration/add_remove_disk.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
 # and the fake pcs and crm record their arguments.
 
 add() { node 1 "$BUILD/qdisk-tool" add "$dev" "$@" < /dev/null; }

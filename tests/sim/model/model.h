@@ -3,7 +3,7 @@
  * Validates the simulator's model of corosync against corosync itself.
  *
  * A scenario is a short script (see README) that is run twice. play.c runs it in the simulator,
- * with minimal quorum device clients in place of the engines, and tests/integration/cluster/85_model.sh runs it
+ * with minimal quorum device clients in place of the engines, and tests/integration/cluster/corosync/corosync_model.sh runs it
  * on real nodes. Both produce a record of each node's callbacks and call results, and record.c
  * decides whether the two agree.
  *

@@ -148,7 +148,7 @@ upgrade() {	# [PACKAGES]
 	machine 1 sh -c "dpkg -i ${1:-/root/*.deb}" > "$M/dpkg" 2>&1 || return 1
 	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ]
 }
-# Tests only dpkg and the maintainer scripts. tests/integration/cluster/200_upgrade.sh runs the previous version.
+# Tests only dpkg and the maintainer scripts. tests/integration/cluster/configuration/upgrade.sh runs the previous version.
 downgrade() {
 	machine 1 sh -ec 'dpkg-deb -R /root/qdisk_*.deb /tmp/older; sed -i "s/^Version: .*/&~1/" /tmp/older/DEBIAN/control
 		dpkg-deb -b /tmp/older' > "$M/dpkg" && upgrade /tmp/older.deb && grep -q downgrading "$M/dpkg"

@@ -2,7 +2,7 @@
 /*
  * Tests of the parts of libcman that need no corosync: the frozen ABI of the header, the cluster
  * ID, and the translation of corosync's values into CMAN's. The calls that need a running corosync
- * are tested in tests/integration/cluster/cman_tool_single.sh.
+ * are tested in tests/integration/cluster/cman/cman_tool_single.sh.
  */
 #include <stdlib.h>
 

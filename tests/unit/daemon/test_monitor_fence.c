@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of when qdiskd/daemon/monitor_fence.c monitors the fence devices of the other nodes, with a
- * simulated clock. tests/integration/cluster/135_fence_agents.sh covers what the agents are asked to do.
+ * simulated clock. tests/integration/cluster/fencing/fence_agents.sh covers what the agents are asked to do.
  */
 #include <stdio.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* When the daemon surveys Pacemaker, and what it passes to the engine. The clock and the helper are
- * stubs. tests/integration/cluster/139_pacemaker_settings.sh covers the notification of a changed CIB file. */
+ * stubs. tests/integration/cluster/pacemaker/pacemaker_settings.sh covers the notification of a changed CIB file. */
 #include <string.h>
 
 #include "../test.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* When the daemon unfences its own node and checks its storage access, with a simulated clock and
- * helper. tests/integration/cluster/136_false_success.sh tests the same with real processes. */
+ * helper. tests/integration/cluster/fencing/false_success.sh tests the same with real processes. */
 #include <string.h>
 
 #include "../test.h"

@@ -1,0 +1,185 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# cman_tool_commands.sh: test the commands wait, version, votes, expected, debug, kill and leave of
+# cman_tool on a running cluster with a quorum disk.
+# shellcheck source=tests/integration/cluster/cman/cman_tool.inc
+. "$(dirname "$0")/cman_tool.inc"
+libcman_enter "$@"
+
+not_running="cman_tool: Cannot open connection to cman, is it running ?"
+
+nothing_works_without_corosync() {
+	local words
+	for words in version wait "wait -q -t 5" leave "kill -n n1" "votes -v 1" "expected -e 2" debug; do
+		# shellcheck disable=SC2086	# a list of words
+		tool 1 $words
+		said 1 "" "$not_running"
+	done
+}
+services_command_names_its_replacements() {
+	tool 1 services
+	said 1 "" "cman_tool: the services operation is not supported; use corosync-cpgtool to list groups and systemctl to list services"
+}
+
+wait_for_quorum_gives_up_in_time() {
+	local since
+	corosync_start 1
+	tool 1 wait -t 1 # without -q, a running node is enough
+	said 0 "" ""
+	since=$(rig_now)
+	tool 1 -t 2 -q wait
+	said 2 "" "Timed-out waiting for cluster"
+	[ "$(ms_between "$since" "$(rig_now)")" -ge 2000 ]
+	tool 1 wait -q -t 0
+	said 2 "" "Timed-out waiting for cluster"
+}
+wait_for_quorum_ends_with_quorum() {
+	tool 1 wait -q -t 30 &
+	corosync_start 2
+	qdiskd_start 1 2
+	wait $!
+	tool 1 -q wait
+	said 0 "" ""
+	cluster_restore
+}
+wait_ends_when_corosync_dies() {
+	tool 1 wait -q -t 30 &
+	nap 0.5
+	service_signal corosync 1 KILL
+	wait $!
+	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: cman_get_node_count failed: Host is down" ]
+	await 5 service_ended corosync 1
+	corosync_start 1
+}
+
+version_shows_protocol_and_configuration() {
+	tool 1 version
+	said 0 "6.2.0 config 7" ""
+}
+version_reload_reaches_corosync_everywhere_and_qdiskd_here() {
+	local n before
+	before=$(log_count 1 "configuration reloaded")
+	for n in 1 2; do sed -i 's/config_version: 7/config_version: 8/' "$RIG_ST/n$n/corosync.conf"; done
+	tool 1 version -r -S
+	said 0 "" ""
+	for n in 1 2; do await 5 tool_shows $n "6.2.0 config 8" version; done
+	await 5 log_grown 1 "configuration reloaded" "$before"
+	agree 1 2
+}
+
+votes_are_set_by_name_and_here() {
+	tool 1 votes -v 2 -n n2
+	said 0 "" ""
+	await 5 tool_shows 1 "1 1 
+2 2 " nodes -F id,votes -n n1 -n n2
+	tool 2 votes -v 1
+	said 0 "" ""
+	await 5 tool_shows 1 "2 1 " nodes -F id,votes -n n2
+}
+invalid_vote_changes_are_rejected() {
+	tool 1 votes
+	said 1 "" "cman_tool: can't set votes: Invalid argument"
+	tool 1 votes -v 2 -n nobody
+	said 1 "" "cman_tool: can't set votes: No such file or directory"
+}
+expected_votes_are_set_and_refused() {
+	tool 1 expected
+	said 1 "" "cman_tool: can't set expected votes: Invalid argument"
+	tool 1 expected -e 1 # fewer than the votes present
+	said 1 "" "cman_tool: can't set expected votes: Invalid argument"
+	tool 1 expected -e 5
+	said 0 "" ""
+	await 5 tool_shows 2 "5 " nodes -F exp -n n2
+	tool 1 expected -e 4
+	await 5 tool_shows 2 "4 " nodes -F exp -n n2
+}
+debug_switches_corosyncs_log() {
+	tool 1 debug -d
+	said 0 "" ""
+	cmap_is 1 logging.debug on
+	tool 1 debug -d0
+	cmap_is 1 logging.debug off
+	tool 1 debug -d8
+	cmap_is 1 logging.debug on
+	tool 1 debug
+	cmap_is 1 logging.debug off
+}
+
+kill_of_unknown_node_warns_and_exits_0() {
+	tool 1 kill -n nobody
+	said 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
+}
+kill_ends_the_victims_corosync() {
+	cluster_restore
+	tool 1 kill -n nobody -n n2
+	said 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
+	await 10 service_ended corosync 2
+	grep -q "Killed by node 1 : we were killed by cman_tool or other application" "$RIG_ST/n2/corosync.log"
+	tool 1 kill -n n2
+	await $((RIG_MEMBERSHIP_S)) tool_shows 1 "X " nodes -F type -n n2
+	tool 1 kill -n n2
+	said 0 "" "cman_tool: kill node failed: Invalid argument"
+	cluster_restore
+}
+
+# node_has_left NODE: both daemons must have exited already. The rig records that a moment later.
+node_has_left() {
+	local name
+	for name in corosync qdiskd; do refute runs "$1" $name; done
+	for name in corosync qdiskd; do await 5 service_ended $name "$1"; done
+}
+
+# If a program objects, the node stays in the cluster, and so does its quorum disk.
+leave_fails_while_a_client_vetoes_it() {
+	client objector 2
+	works objector "0 init"
+	works objector "0 notify x"
+	works objector "0 answer 0"
+	tool 2 leave -w &
+	await_event objector 0 "event 0 TRY_SHUTDOWN 0"
+	wait $!
+	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: Error leaving cluster: Device or resource busy" ]
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	tool 2 leave force -w # a program cannot veto a forced leave
+	said 0 "" ""
+	node_has_left 2
+	await 10 block_state 2 None
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
+}
+leave_also_stops_qdiskd() {
+	local since
+	cluster_restore
+	since=$(rig_now)
+	tool 2 -t 60 -w leave
+	said 0 "" ""
+	node_has_left 2
+	[ "$(service_status qdiskd 2)" = 0 ]
+	[ "$(service_status corosync 2)" = 0 ]
+	block_state 2 None
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
+	unharmed 1 "$since"
+	tool 2 status
+	said 1 "" "$not_running"
+}
+leave_remove_warns_that_expected_votes_are_unchanged() {
+	cluster_restore
+	tool 2 leave remove -w
+	said 0 "" "cman_tool: remove does not lower the expected votes with corosync 3; \
+delete this node from the other nodes' configuration"
+	node_has_left 2
+	cluster_restore
+}
+
+cluster_start 2 votes=2
+for n in 1 2; do sed -i 's/config_version: .*/config_version: 7/' "$RIG_ST/n$n/corosync.conf"; done
+for name in nothing_works_without_corosync services_command_names_its_replacements wait_for_quorum_gives_up_in_time \
+	wait_ends_when_corosync_dies wait_for_quorum_ends_with_quorum version_shows_protocol_and_configuration \
+	version_reload_reaches_corosync_everywhere_and_qdiskd_here votes_are_set_by_name_and_here \
+	invalid_vote_changes_are_rejected expected_votes_are_set_and_refused debug_switches_corosyncs_log \
+	kill_of_unknown_node_warns_and_exits_0 leave_fails_while_a_client_vetoes_it \
+	leave_also_stops_qdiskd; do
+	scenario $name
+done
+scenario_long leave_remove_warns_that_expected_votes_are_unchanged
+scenario_long kill_ends_the_victims_corosync
+libcman_done

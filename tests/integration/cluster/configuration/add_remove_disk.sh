@@ -1,0 +1,457 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck disable=SC2317	# called by name
+# add_remove_disk.sh: qdisk-tool add and remove on a running pair, with real corosync and qdiskd.
+# The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools
+# work on the file $RIG_ST/cib.xml, if a scenario has created it.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+# shellcheck source=tests/lib/rig/pacemaker.sh
+. "$RIG_DIR/pacemaker.sh"
+pacemaker_needed crm_resource crm_diff fence_ipmilan fence_scsi
+cluster_enter "$@"
+
+# manager_is crm|pcs|none
+manager_is() {
+	node_exec 1 rm -f /usr/sbin/{crm,pcs} /usr/bin/{crm,pcs} /var/lib/pcsd/known-hosts
+	[ "$1" = none ] || node_exec 1 install -m 755 "$RIG_DIR/manager_stand_in" "/usr/sbin/$1"
+	[ "$1" != pcs ] || node_exec 1 sh -c 'mkdir -p /var/lib/pcsd; echo x > /var/lib/pcsd/known-hosts
+		ln -sf /bin/true /usr/sbin/qdisk-pcs'
+}
+
+# pair_starts [LINE]: boot a pair without a quorum disk, with this extra line in its quorum section.
+pair_starts() {
+	local n
+	for n in 1 2; do node_off $n || node_power_cut $n; done
+	rm -f "$RIG_ST"/{service,manager.log,manager.fails}
+	dd if=/dev/zero of="$RIG_LOOP" bs=1M count=8 oflag=direct status=none
+	conf_set quorum_extra="two_node: 1${1:+\\n\\t$1}"
+	conf_write
+	rm "$RIG_ST"/n?/cluster.conf
+	node_boot 1 2
+	for n in 1 2; do
+		node_exec $n rm -rf /var/lib/qdisk
+		node_exec $n ln -sf "$RIG_ST/n$n/corosync.conf" /etc/corosync/corosync.conf
+	done
+	corosync_start 1 2
+	await 20 nodes_quorate 1,2
+	files_remember
+}
+files_remember() { cat "$RIG_ST"/n[12]/corosync.conf > "$RIG_ST/before"; }
+files_are_unchanged() { cat "$RIG_ST"/n[12]/corosync.conf | cmp - "$RIG_ST/before"; }
+nothing_was_changed() { files_are_unchanged && [ ! -e "$RIG_ST/manager.log" ] && cmp -n 73728 "$RIG_LUN" /dev/zero; }
+pair_has_no_device() {	# [FLAGS]
+	local n
+	for n in 1 2; do
+		quorumtool $n | grep -q "^Flags: *${1:-2Node Quorate}" && ! has_device $n || return 1
+		[ "$(quorumtool_value $n 'Expected votes')" = 2 ] || return 1
+	done
+}
+
+# Do what the stand-in has asked systemd for, on the nodes in $serving.
+services_follow() {
+	local n action
+	action=$(cat "$RIG_ST/service" 2> /dev/null) || return 0
+	for n in ${serving-1 2}; do
+		if [ "$action" = enable ]; then
+			qdiskd_running "$n" || qdiskd_start "$n"
+		elif qdiskd_running "$n"; then
+			service_signal qdiskd "$n" TERM || :	# it may have exited by itself meanwhile
+			await 10 service_ended qdiskd "$n"
+		fi
+	done
+	rm "$RIG_ST/service"
+}
+
+# tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/said.
+tool_start() {
+	# shellcheck disable=SC2016 # expanded inside
+	node_exec 1 env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
+		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/said" 2>&1 &
+	tool_pid=$!
+}
+tool_has_ended() { services_follow; pid_gone "$tool_pid"; }
+# tool_ends STATUS
+tool_ends() {
+	local status=0
+	await 100 tool_has_ended
+	wait "$tool_pid" || status=$?
+	[ $status = "$1" ] || { sed 's/^/# /' "$RIG_ST/said"; diag "exit status $status"; return 1; }
+}
+succeeds() { tool_start "$@"; tool_ends 0; }
+fails() { tool_start "$@"; tool_ends 1; }
+said() { grep -qE -- "$1" "$RIG_ST/said" || { sed 's/^/# /' "$RIG_ST/said"; return 1; }; }
+
+vote_is_counted() { total_votes_are 1 3 || total_votes_are 2 3; }
+add_succeeds() {
+	succeeds add /dev/qlun --yes
+	vote_is_counted	# at once: add has waited for it
+	said '^-.*expected_votes: 2'
+	refute grep -E 'expected_votes|two_node' "$RIG_ST"/n[12]/corosync.conf
+	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-bundle" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
+}
+
+add_refuses_option_that_needs_a_restart() {
+	local option
+	manager_is crm
+	for option in last_man_standing wait_for_all; do
+		pair_starts "$option: 1"
+		fails add /dev/qlun --yes
+		said "corosync is running with $option"
+		nothing_was_changed
+	done
+}
+
+# With unequal node votes corosync cannot compute the votes of the device, and does not start.
+add_refuses_file_that_corosync_would_not_start_with() {
+	pair_starts
+	sed -i 's/nodeid: 2/&\n\t\tquorum_votes: 2/; /quorum_votes: 1/d' "$RIG_ST"/n[12]/corosync.conf
+	files_remember
+	fails add /dev/qlun --yes
+	said 'quorum.device.votes must be specified'
+	nothing_was_changed
+}
+
+add_changes_nothing_without_consent() {
+	pair_starts
+	fails add /dev/qlun
+	said 'without a terminal'
+	succeeds add /dev/qlun --show
+	said '^-.*two_node: 1'
+	nothing_was_changed
+}
+
+# The first "y" agrees to the steps. Whatever follows must not leave a device without a disk.
+add_on_a_terminal_asks_once() {
+	manager_is crm
+	pair_starts
+	printf 'y\nn\n' | node_exec 1 env PATH="$RIG_BUILD:$PATH" script -qec 'qdisk-tool add /dev/qlun' /dev/null > "$RIG_ST/said" &
+	tool_pid=$!
+	tool_ends 0
+	mkqdisk_in 1 -f rig > /dev/null
+	vote_is_counted
+}
+
+add_shows_changes_for_proxmox_and_unmanaged_clusters() {
+	manager_is none
+	succeeds add /dev/qlun --yes
+	said '^-.*expected_votes: 2'
+	said 'mkqdisk -c /dev/qlun -l rig'
+	node_exec 1 install -D /etc/corosync/corosync.conf /etc/pve/corosync.conf
+	succeeds add /dev/qlun --yes
+	node_exec 1 rm -r /etc/pve
+	said '^Changes to /etc/pve/corosync.conf'
+	said '^\+.*fence: none'
+	refute grep -E '^\+[[:space:]]*[a-z_]+: [^ ]+ ' "$RIG_ST/said"	# Proxmox VE reads one word
+	nothing_was_changed
+}
+
+add_rolls_back_when_a_command_fails() {
+	manager_is crm
+	pair_starts
+	echo 'cluster run' > "$RIG_ST/manager.fails"
+	fails add /dev/qlun --yes
+	[ ! -e "$RIG_ST/manager.fails" ]
+	files_are_unchanged
+	await 5 pair_has_no_device
+}
+
+# The label of the previous scenario is still there, and is used again.
+add_rolls_back_when_qdiskd_does_not_start_on_a_node() {
+	serving=1 fails add /dev/qlun --yes --timeout 8
+	said 'the quorum device is not active on node'
+	files_are_unchanged
+	await 5 pair_has_no_device
+}
+
+add_rolls_back_when_interrupted() {
+	tool_start add /dev/qlun --yes
+	await 30 test -e "$RIG_ST/service"
+	node_exec 1 sh -c 'xargs kill < /run/tool.pid'
+	serving='' tool_ends 1
+	files_are_unchanged
+	await 5 pair_has_no_device
+}
+
+add_with_crmsh_removes_expected_votes_and_corosync_restarts() {
+	manager_is crm
+	pair_starts
+	chmod 640 "$RIG_ST/n1/corosync.conf"
+	add_succeeds
+	[ "$(node_exec 1 stat -Lc %a /etc/corosync/corosync.conf /var/lib/qdisk/corosync.conf.before | xargs)" = "640 640" ]
+	qdiskd_stop 2
+	corosync_stop 2
+	cluster_join 2
+	await 30 two_agree
+}
+
+# reload_with SED_SCRIPT: edit corosync.conf on both nodes, and reload it.
+reload_with() {
+	sed -i "$1" "$RIG_ST"/n[12]/corosync.conf
+	node_exec 1 corosync-cfgtool -R > /dev/null
+}
+reports_disabled_device() { status_is "$1" '"\(any(.problems[]; .name == "device-disabled")) \(.safe)"' "$2"; }
+status_reports_device_that_corosync_has_disabled() {
+	local n master
+	master=$(a_master)
+	total_votes_are "$master" 3
+	reload_with 's/^quorum {/&\n\texpected_votes: 2/'
+	await 10 total_votes_are "$master" 2
+	for n in 1 2; do await 5 reports_disabled_device $n 'true false'; done
+	reload_with '/expected_votes/d'
+	for n in 1 2; do await 15 reports_disabled_device $n 'false true'; done
+	await 15 two_agree
+}
+
+reports_two_node() { status_is "$1" '"\(any(.problems[]; .name == "two-node")) \(.safe)"' "$2"; }
+status_reports_two_node_beside_the_device() {
+	local n
+	reload_with '/two_node:/d; s/^quorum {/&\n\ttwo_node: 1/'
+	for n in 1 2; do await 15 reports_two_node $n 'true false'; done
+	reload_with '/two_node:/d'
+	for n in 1 2; do await 15 reports_two_node $n 'false true'; done
+	await 15 two_agree
+}
+
+# These two numbers are valid with the disk. Without it, expected_votes would be too high.
+remove_is_rolled_back_and_then_succeeds() {	# FAILING_COMMAND FLAGS
+	reload_with 's/^quorum {/&\n\texpected_votes: 3/; s/model: qdisk/&\n\t\tvotes: 1/'
+	files_remember
+	echo "$1" > "$RIG_ST/manager.fails"
+	fails remove --yes
+	said 'the previous configuration is active again'
+	files_are_unchanged
+	vote_is_counted
+	succeeds remove --yes
+	await 5 pair_has_no_device "$2"
+	refute grep -E 'expected_votes|device' "$RIG_ST"/n[12]/corosync.conf
+}
+remove_with_crmsh_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'corosync reload' Quorate; }
+remove_with_pcs_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'quorum device late' '2Node Quorate'; }
+
+# ---- Pacemaker's fencing ----
+
+cib_create() {	# [PROPERTY=VALUE]...
+	{
+		primitive power stonith:fence_ipmilan ip=192.0.2.11 password=s3cret pcmk_host_list=n1 pcmk_delay_max=30s delay=5
+		primitive keys stonith:fence_scsi pcmk_host_list=n2 pcmk_delay_base=4s
+		primitive unlisted stonith:fence_ipmilan ip=192.0.2.12 pcmk_delay_max=0
+	} | cib_write priority-fencing-delay=60 "$@"
+}
+# cib_write [PROPERTY=VALUE]...: create the CIB with the resources on standard input.
+cib_write() {
+	pacemaker_configure "$@"
+	node_exec 1 rm /var/lib/pacemaker/cib/cib.xml
+	# A running Pacemaker raises this version itself. The tools cannot patch a CIB with the old one.
+	sed -i "s/crm_feature_set='3.0.0'/crm_feature_set='3.0.14'/" "$RIG_ST/cib.xml"
+	cib_summary > "$RIG_ST/cib.before"
+}
+cib_find() { "$RIG_BUILD/qdisk-setup-helper" xpath "$RIG_ST/cib.xml" "$1"; }
+# Print the types and all settings, without the IDs and the order of the XML elements.
+cib_summary() {
+	cib_find //primitive/@type
+	paste -d = <(cib_find //nvpair/@name) <(cib_find //nvpair/@value) | sort
+}
+cib_is_as_before() { cib_summary | diff "$RIG_ST/cib.before" -; }
+cib_is_adapted() {
+	[ "$(cib_find //primitive/@type | xargs)" = "fence_ipmilan fence_scsi fence_ipmilan" ]
+	[ "$(cib_summary | grep delay | xargs)" = "pcmk_delay_max=0 qdisk-saved-delay=5 qdisk-saved-pcmk_delay_base=4s \
+qdisk-saved-pcmk_delay_max=30s qdisk-saved-priority-fencing-delay=60" ]
+}
+
+add_removes_delays_and_changes_no_agent() {
+	cib_is_adapted
+	refute grep s3cret "$RIG_ST/said"
+	succeeds add --yes
+	said '^Nothing to do'
+	fails add --label other --yes
+	said 'already has a quorum disk; nothing was changed'
+}
+
+add_adapts_pacemaker_in_a_cluster_that_has_the_disk() {
+	cib_create no-quorum-policy=freeze
+	succeeds add --show
+	said 'remove the fence delay pcmk_delay_max=30s from power'
+	cib_is_as_before
+	succeeds add --yes
+	cib_is_adapted
+}
+
+delays_are_kept() {	# REASON
+	cib_summary > "$RIG_ST/cib.before"
+	succeeds add --yes
+	cib_is_as_before
+	said "delays are kept, because $1"
+}
+# In each of these clusters both sides of a partition fence, and only a delay lets one survive.
+add_keeps_delays_unless_quorum_decides_the_race() {
+	cib_create no-quorum-policy=Ignore
+	delays_are_kept no-quorum-policy
+	cib_create no-quorum-policy=stop
+	CIB_file=$RIG_ST/cib.xml cibadmin --create --scope crm_config --xml-text '<cluster_property_set id="weekend" score="1">
+		<rule id="rule" score="0"><date_expression id="date" operation="date_spec"><date_spec id="days" weekdays="6-7"/></date_expression></rule>
+		<nvpair id="policy" name="no-quorum-policy" value="ignore"/></cluster_property_set>'
+	delays_are_kept no-quorum-policy
+	cib_create
+	reload_with '/two_node:/d; s/^quorum {/&\n\ttwo_node: 1/'
+	await 15 reports_two_node 1 'true false'
+	delays_are_kept 'corosync has two_node'
+	reload_with '/two_node:/d'
+	await 15 reports_two_node 1 'false true'
+}
+
+failed_remove_does_not_restore_the_delays() {
+	echo 'quorum device' > "$RIG_ST/manager.fails"
+	fails remove --yes
+	said '^# set the fence delay pcmk_delay_max=30s for power'
+	cib_is_adapted
+}
+
+remove_restores_the_delays() { cib_is_as_before; }
+
+two_node_is_refused() {	# REASON
+	succeeds remove --show
+	refute grep '^+.*two_node' "$RIG_ST/said"
+	said "does not get two_node, because $1"
+}
+remove_refuses_two_node_unless_fencing_decides_the_race() {
+	two_node_is_refused 'Pacemaker is not running'
+	primitive dog stonith:fence_watchdog | cib_write stonith-watchdog-timeout=10
+	two_node_is_refused 'Pacemaker has no fence device'
+	primitive power stonith:fence_ipmilan | cib_write
+	node_exec 1 install -D /etc/corosync/corosync.conf /etc/pve/corosync.conf
+	two_node_is_refused 'Proxmox VE'
+	node_exec 1 rm -r /etc/pve
+	sed -i "/stonith-enabled/s/true/Off/" "$RIG_ST/cib.xml"
+	two_node_is_refused "Pacemaker's fencing is disabled"
+	primitive power stonith:fence_ipmilan | cib_write
+	CIB_file=$RIG_ST/cib.xml crm_resource --resource power --meta --set-parameter target-role --parameter-value Stopped > /dev/null
+	two_node_is_refused 'Pacemaker has no fence device'
+}
+
+# remove_adds_delays COUNT PARAMETER PARAMETER [PROPERTY=VALUE]: each node has a fence device with one
+# of the parameters.
+remove_adds_delays() {
+	{ primitive one stonith:fence_ipmilan "$2"; primitive two stonith:fence_ipmilan "$3"; } | cib_write "${@:4}"
+	succeeds remove --yes
+	said '^\+.*two_node: 1'
+	[ "$(cib_summary | grep -c pcmk_delay_max=15s)" = "$1" ]
+}
+remove_ignores_the_delay_of_a_backup_device() {
+	{ primitive one stonith:fence_ipmilan; primitive two stonith:fence_apc pcmk_delay_max=5; } | cib_write
+	sed -i "s|</configuration>|<fencing-topology><fencing-level id='a' target='n1' index='1' devices='one'/>\
+<fencing-level id='b' target='n1' index='2' devices='two'/></fencing-topology>&|" "$RIG_ST/cib.xml"
+	succeeds remove --yes
+	[ "$(cib_summary | grep pcmk_delay_max | xargs)" = "pcmk_delay_max=15s pcmk_delay_max=5" ]
+}
+# In an unmanaged cluster, the delay must be in place when the administrator reads the advice.
+remove_advises_two_node_only_with_a_fence_delay() {
+	manager_is none
+	remove_adds_delays 2 ip=192.0.2.11 ip=192.0.2.12
+	remove_adds_delays 2 delay=5 pcmk_delay_base=5s
+	remove_adds_delays 2 'pcmk_delay_base=n1:5s;n2:5s' pcmk_delay_base=5
+	remove_adds_delays 0 'pcmk_delay_base=n1:5s;n2:0s' pcmk_delay_base=5
+	remove_adds_delays 0 delay=5 ip=192.0.2.12
+	remove_adds_delays 0 ip=192.0.2.11 delay=5
+	remove_ignores_the_delay_of_a_backup_device
+	remove_adds_delays 0 ip=192.0.2.11 pcmk_delay_max=30s
+	remove_adds_delays 2 ip=192.0.2.11 meta_priority=0 priority-fencing-delay=15
+	remove_adds_delays 0 ip=192.0.2.11 meta_priority=1 priority-fencing-delay=15
+	manager_is crm
+	rm "$RIG_ST/cib.xml"
+}
+
+remove_with_pcs_takes_back_two_node_without_fencing() {
+	manager_is pcs
+	rm "$RIG_ST/cib.xml"
+	succeeds remove --yes
+	await 5 pair_has_no_device Quorate
+	refute grep two_node "$RIG_ST"/n[12]/corosync.conf
+}
+
+pair_without_two_node_does_not_get_it_from_remove() {
+	manager_is crm
+	pair_starts
+	reload_with '/two_node/d'
+	primitive power stonith:fence_ipmilan | cib_write
+	succeeds add /dev/qlun --yes
+	succeeds remove --yes
+	await 5 pair_has_no_device Quorate
+	cib_is_as_before
+	rm "$RIG_ST/cib.xml"
+}
+
+add_with_pcs_removes_expected_votes() {
+	manager_is pcs
+	pair_starts
+	cib_create
+	add_succeeds
+	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} without_disk=1 --force$' \
+		"$RIG_ST/manager.log"
+}
+
+add_fast_shortens_the_token_and_the_timeouts_that_depend_on_it() {
+	local n
+	manager_is crm
+	pair_starts
+	sed -i 's/^totem {/&\n\tconsensus: 9000/' "$RIG_ST"/n[12]/corosync.conf
+	node_exec 1 corosync-cfgtool -R > /dev/null
+	succeeds add /dev/qlun --fast --yes
+	said 'token timeout is 1000 ms'
+	for n in 1 2; do
+		node_exec $n corosync-cmapctl runtime.config.totem. quorum.device. > "$RIG_ST/keys"
+		grep -q 'totem.token (u32) = 1000$' "$RIG_ST/keys"
+		grep -q 'totem.consensus (u32) = 1200$' "$RIG_ST/keys"
+		grep -q 'device.timeout (u32) = 2000$' "$RIG_ST/keys"
+	done
+	succeeds add /dev/qlun --fast --yes
+	said '^Nothing to do'
+}
+
+qdiskd_refuses_to_start_with_wait_for_all() {
+	pair_starts
+	corosync_stop 1 2
+	conf_set model=qdisk expected=3 quorum_extra='wait_for_all: 1'
+	corosync_conf_only 'label: rig'
+	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
+	corosync_start 1 2
+	qdiskd_start 1
+	await 5 service_ended qdiskd 1
+	log_contains 1 'quorum.wait_for_all'
+}
+
+# This test checks order and outcome, not timing. It also disables the split-brain check, because
+# two_node allows both nodes to be quorate on their own.
+lateness_begin() { :; }
+lateness_end() { LATE_MS=0; }
+assert_no_split_brain() { :; }
+scenario_reset() { :; }
+
+rig_start 2 token=3000 default_times=1 votes=1 model=none expected=2 fence=none
+qdiskd_without_cluster_conf
+scenario add_refuses_option_that_needs_a_restart
+scenario add_refuses_file_that_corosync_would_not_start_with
+scenario add_changes_nothing_without_consent
+scenario add_shows_changes_for_proxmox_and_unmanaged_clusters
+scenario add_on_a_terminal_asks_once
+scenario add_rolls_back_when_a_command_fails
+scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
+scenario add_rolls_back_when_interrupted
+scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
+scenario status_reports_device_that_corosync_has_disabled
+scenario status_reports_two_node_beside_the_device
+scenario remove_refuses_two_node_unless_fencing_decides_the_race
+scenario remove_advises_two_node_only_with_a_fence_delay
+scenario remove_with_crmsh_rolls_back_or_removes_expected_votes
+scenario add_with_pcs_removes_expected_votes
+scenario add_removes_delays_and_changes_no_agent
+scenario add_keeps_delays_unless_quorum_decides_the_race
+scenario add_adapts_pacemaker_in_a_cluster_that_has_the_disk
+scenario failed_remove_does_not_restore_the_delays
+scenario remove_with_pcs_rolls_back_or_removes_expected_votes
+scenario remove_restores_the_delays
+scenario add_fast_shortens_the_token_and_the_timeouts_that_depend_on_it
+scenario remove_with_pcs_takes_back_two_node_without_fencing
+scenario pair_without_two_node_does_not_get_it_from_remove
+scenario qdiskd_refuses_to_start_with_wait_for_all
+tap_done

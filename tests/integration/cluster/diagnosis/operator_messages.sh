@@ -1,0 +1,168 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# operator_messages.sh: check that problems in a two-node cluster are reported promptly, in
+# plain language and with a command that resolves them. The test extracts these commands from the
+# log and runs them. Needs FUSE.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+cluster_enter "$@"
+
+all_agree() { two_agree; }
+
+# status_contains NODE TEXT: succeed if "qdisk-tool status" prints the text, ignoring line wrapping.
+status_contains() {
+	node_exec "$1" timeout 5 "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" 2>&1 || :
+	tr -s '\n ' ' ' < "$RIG_ST/status" | grep -qF -- "$2" || { sed 's/^/# /' "$RIG_ST/status"; return 1; }
+}
+quietly() { "$@" > /dev/null; }
+
+cluster_is_safe() {
+	cluster_restore
+	await 5 quietly status_contains 1 "Cluster rig would survive the next failure."
+	node_exec 1 "$RIG_BUILD/qdisk-tool" status | sed 's/^/# /'
+}
+
+# Node 2 is a corosync member but could not take over. The healthy node must report that.
+peers_report_member_that_is_missing_from_the_disk() {
+	qdiskd_stop 2
+	await $RIG_MASTER_S quietly status_contains 1 "n2 is a corosync member, but is not active on the quorum disk > run 'systemctl start qdiskd"
+	status_contains 1 "Cluster rig would NOT survive the next failure."
+	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
+		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
+	await 45 log_contains 1 "node n2 is a corosync member but has not been active on the quorum disk for 30 s"
+	qdiskd_start 2
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "node n2 is active on the quorum disk again"
+}
+
+status_reports_failing_disk_with_its_error() {
+	cluster_restore
+	lun_all err
+	await 5 quietly status_contains 1 "quorum disk I/O has been failing on this node for"
+	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$REJOINING"
+	status_contains 1 ": Input/output error"
+	await 5 status_is 1 .vote.reason_text "I/O to the quorum disk is failing"
+	await 5 status_is 1 .vote.reason disk-failing
+	lun_all ok
+	cluster_restore
+}
+
+# typed NODE TEXT: run the qdisk-tool command at the end of the last log line that contains TEXT.
+typed() {
+	local command
+	command=$(grep -F -- "$2" "$RIG_ST/n$1/qdiskd.out" | tail -n 1 | grep -o "qdisk-tool [^']*")
+	diag "typed on n$1: $command"
+	# shellcheck disable=SC2086	# a command line
+	node_exec "$1" "$RIG_BUILD"/$command -y -y
+}
+
+logged_command_resolves_failed_fencing() {
+	local m other
+	m=$(a_master)
+	other=$(others "$m")
+	: > "$RIG_ST/power-broken"
+	node_power_cut "$other"
+	await $RIG_MASTER_S log_contains "$m" "fence node n$other failed, retrying in"
+	await 5 quietly status_contains "$m" "is powered off, run 'qdisk-tool fence-ack n$other'"
+	await "$RIG_MEMBERSHIP_S" typed "$m" "fence node n$other failed, retrying in"
+	await 5 status_is "$m" '.fencing | length' 0
+	cluster_restore
+}
+
+# The master dies while it is the sole survivor. The other node boots and cannot know that the
+# master is dead.
+waiting_startup_logs_its_maximum_wait() {
+	local ms last back
+	last=$(a_master)
+	back=$(others "$last")
+	node_power_cut "$back"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$last"
+	node_power_cut "$last"
+	cluster_join "$back"
+	await $RIG_MASTER_S log_contains "$back" "ms to become master"
+	ms=$(sed -n "s/.*waiting up to \([0-9]*\) ms to become master: node n$last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
+	diag "$ms ms"
+	[ "$ms" -gt 0 ]
+	[ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
+	await "$RIG_VOTE_EXPIRY_S" typed "$back" "ms to become master"
+	await $RIG_MASTER_S status_is "$back" .corosync.quorate true
+	cluster_restore
+}
+
+# The sole survivor permanently loses the quorum disk. Replace the disk as the log advises.
+lost_disk_is_replaced_by_following_the_log() {
+	local m
+	m=$(a_master)
+	node_power_cut "$(others "$m")"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$m"
+	lun_all err
+	await 90 log_contains "$m" "label a replacement with 'mkqdisk -c DEVICE -l rig'"
+	lun_limited 20 mkqdisk_in "$m" -y --overwrite -c /dev/qdata -l rig > "$RIG_ST/mkqdisk.out" 2>&1
+	qdiskd_kill "$m"
+	qdiskd_start "$m"
+	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "start them, or verify they are off and run 'qdisk-tool fence-ack --all'"
+	await "$RIG_MASTER_S" goes "$m"
+	await "$((RIG_MASTER_S + RIG_VOTE_EXPIRY_S))" status_is "$m" .corosync.quorate true
+	lun_all ok
+}
+# Confirm that the other node is off by typing its name, as an administrator would.
+goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/fence-ack.out" 2>&1; }
+
+# Maintenance that is announced on one node must take effect, and be displayed, on both.
+maintenance_is_announced_once() {
+	local tool="$RIG_BUILD/qdisk-tool"
+	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
+	log_contains 1 "maintenance: array firmware"
+	await 5 log_contains 2 "maintenance window of 1800 s announced by node n1"
+	await 5 quietly status_contains 2 "The maintenance window ends in 30 min"
+	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
+	await 5 log_contains 1 "the maintenance window has ended"
+	await 5 status_is 1 .maintenance_s 0
+	for _ in 1 2 3 4 5; do # in quick succession, as a script would
+		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
+		node_exec 1 "$tool" maintenance end > "$RIG_ST/said"
+		status_is 2 .maintenance_s 0
+	done
+	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/said" 2>&1
+}
+
+# unconfirmed_by NODE PEER ARGUMENT: succeed if "qdisk-tool maintenance ARGUMENT" fails on the node,
+# claims no success, and says that it must be run on the peer.
+unconfirmed_by() {
+	local said=$RIG_ST/said.$1
+	refute node_exec "$1" "$RIG_BUILD/qdisk-tool" maintenance "$3" > "$said" 2>&1 &&
+		grep -q "run the same command on n$2," "$said" &&
+		refute grep -q "The maintenance window has" "$said"
+}
+
+# Node 1 is a corosync member without the disk, so no command passes in either direction.
+maintenance_fails_unless_every_member_confirms() {
+	local before other
+	cluster_restore
+	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 30m > "$RIG_ST/said"
+	before=$(log_count 1 "$REJOINING")
+	lun_path 1 err
+	await 60 log_grown 1 "$REJOINING" "$before"
+	unconfirmed_by 2 1 1h &
+	other=$!
+	unconfirmed_by 1 2 end
+	wait "$other"
+	status_is 1 .maintenance_s 0
+	status_is 2 '.maintenance_s > 1800' true
+	lun_path 1 ok
+	cluster_restore
+	await 30 quietly node_exec 2 "$RIG_BUILD/qdisk-tool" maintenance end
+	status_is 1 .maintenance_s 0
+}
+
+REJOINING="this node will rejoin when"
+cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 quorumd='reboot="0" fence="agents"'
+scenario cluster_is_safe
+scenario maintenance_is_announced_once
+scenario peers_report_member_that_is_missing_from_the_disk
+scenario status_reports_failing_disk_with_its_error
+scenario maintenance_fails_unless_every_member_confirms
+scenario logged_command_resolves_failed_fencing
+scenario waiting_startup_logs_its_maximum_wait
+scenario lost_disk_is_replaced_by_following_the_log
+tap_done

@@ -1,0 +1,148 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# why.sh [SCENARIO...]: compare 'qdisk-tool why' with the truth after the faults that the service
+# tests do not inject. Each scenario has a new cluster of two nodes. Needs FUSE and journald.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+# shellcheck source=tests/integration/service/truth.inc
+. "$(dirname "$0")/../../service/truth.inc"
+JOURNALD=/lib/systemd/systemd-journald
+[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -x $JOURNALD ] || rig_skip "systemd-journald is not installed"
+RIG_PROGRAMS+=" pulse"
+cluster_enter "$@"
+
+all_agree() { two_agree; }
+scenario_reset() { :; }
+begin() { cluster_restore && nap 4 && truth_begin; }
+why_has() { jq -e "$1" "$RIG_ST/why.json" > /dev/null; }
+recorded() { node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1h 2> /dev/null | grep -F "[$2" > /dev/null; }
+
+journal_start() {
+	node_exec "$1" sh -c 'echo 0123456789abcdef0123456789abcdef > /etc/machine-id
+		printf "[Journal]\nStorage=volatile\nReadKMsg=no\nAudit=\n" > /etc/systemd/journald.conf
+		unshare --cgroup mount -t cgroup2 none /sys/fs/cgroup # journald does not start without it
+		ln -s /run/systemd/journal/dev-log /dev/log'
+	node_spawn "$1" $JOURNALD > "$RIG_ST/n$1/journald.out" 2>&1
+	await 20 node_exec "$1" test -e /run/log/journal/0123456789abcdef0123456789abcdef/system.journal
+}
+
+# detects FILTER: the comparison must fail once this jq filter has falsified the explanation.
+detects() { [ -n "$(jq ".why |= ($1)" "$RIG_ST/truth.json" | jq -rf "$TRUTH_JQ")" ]; }
+
+partition_is_explained_and_false_statements_are_detected() {
+	begin
+	truth_inject partition 2 rig_split 1 2
+	await 60 recorded 1 quorum-lost
+	nap 6
+	truth_compare 1 1 2
+	refute detects .
+	detects '.incidents = []'
+	detects '.incidents[0].events += [{ event: "node-fenced", node: 1, at_ms: .now.at_ms }]'
+	detects '.incidents[].causes[].cause = "unknown"'
+	detects '.incidents[].causes[].at_ms -= 30000'
+	detects '.incidents[].quorum[].state = "quorate"'
+	detects '.incidents[].quorum[].state = "unknown"'
+	detects '.now.members = [1, 2]'
+}
+
+blackout_and_manual_confirmation_are_explained() {
+	begin
+	: > "$RIG_ST/power-broken"
+	truth_inject blackout 1 node_power_cut 1 2
+	nap 5
+	cluster_join 2
+	await 60 node_exec 2 "$RIG_BUILD/qdisk-tool" fence-ack -y -y n1 > /dev/null 2>&1
+	nap 5
+	truth_compare 2
+	why_has '.incidents[-1] | .causes[0].guess and (.text | contains("an administrator on n2 confirmed"))'
+}
+
+cluster_stop_is_explained() {
+	begin
+	truth_inject cluster-stop 1 qdiskd_stop 1 2
+	corosync_stop 1 2
+	truth_compare 1
+}
+
+# Without -f, strace stops only the main thread, so the threads that serve the status keep running.
+# The other node is stopped, because it would fence this one.
+state_of_hung_daemon_is_unknown() {
+	begin
+	qdiskd_stop 2
+	# shellcheck disable=SC2016	# expanded inside the node
+	node_spawn 1 sh -c 'exec strace -qq -o /dev/null -e inject=io_submit:delay_enter=200s -p "$(pgrep -ox qdiskd)"'
+	await 40 status_times_out 1
+	node_exec 1 "$RIG_BUILD/qdisk-tool" why --json > "$RIG_ST/why.json" || [ $? = 1 ]
+	why_has '.now.state == "unknown"'
+	node_power_cut 1
+}
+status_times_out() { [[ $(node_exec "$1" "$RIG_BUILD/qdisk-tool" status 2>&1) == *'qdiskd does not respond'* ]]; }
+
+# An unprivileged user repeats the daemon's record of the outage in the journal.
+forged_record_is_ignored() {
+	local before
+	before=$(outages "$1")
+	node_exec "$1" sh -c 'journalctl -n 1 -o export QDISK_EVENT=disk-lost-for-all | grep -E "^(QDISK_RECORD|SYSLOG_IDENTIFIER|MESSAGE)=" |
+		setpriv --reuid 65534 logger --journald'
+	await 20 node_exec "$1" sh -c 'journalctl -o export _UID=65534 | grep -q ^QDISK_RECORD='
+	[ "$(outages "$1")" = "$before" ]
+}
+outages() { node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1h 2> /dev/null | grep -cF '[disk-lost-for-all'; }
+
+# death_during_outage SURVIVOR MODE...: the other node dies while the disk fails in this way.
+death_during_outage() {
+	local dead=$((3 - $1))
+	journal_start "$1"
+	begin
+	truth_inject disk-outage "$1" lun_all "${@:2}"
+	await 60 recorded "$1" disk-lost-for-all
+	: > "$RIG_ST/power-broken"
+	truth_inject unknown $dead node_power_cut $dead
+	await 60 status_is "$1" '.corosync.members | length' 1
+	nap 5
+	truth_compare "$1" "$1"
+	why_has '.source == "journal"'
+	forged_record_is_ignored "$1"
+	lun_all ok
+	await 60 recorded "$1" last-heartbeat
+	nap 5
+	truth_compare "$1" "$1"
+	why_has '.source == "disk"'
+}
+journal_is_used_while_the_disk_fails() { death_during_outage 1 err; }
+journal_is_used_while_the_disk_hangs() { death_during_outage 1 hang rw; }
+journal_is_used_while_only_writes_fail() { death_during_outage 2 err w; }
+
+# Every read outlasts the interval. On a busy machine the survivor may lose quorum for a moment.
+# "why" runs with an empty page cache, in which it has no time for more than a few reads.
+# shellcheck disable=SC2016	# expanded by the node's shell
+dead_master_is_replaced_and_reported_on_a_slow_disk() {
+	local master survivor since
+	cluster_restore
+	master=$(a_master)
+	survivor=$(others "$master")
+	lun_all delay=250 rw
+	await 20 status_is "$survivor" '.late_ticks > 10' true
+	since=$(rig_now)
+	node_power_cut "$master"
+	await 60 node_quorate "$survivor" "$survivor"
+	await 60 fenced_once "$master" "$since"
+	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/said" || :
+	node_exec "$survivor" sh -c 'blockdev --flushbufs "$("$0" status --json | jq -r .device)"' "$RIG_BUILD/qdisk-tool"
+	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" why >> "$RIG_ST/said" || :
+	grep -q "^Now" "$RIG_ST/said"
+	refute grep -E 'is writing|recently written' "$RIG_ST/said"
+}
+
+[ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \
+	blackout_and_manual_confirmation_are_explained cluster_stop_is_explained \
+	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
+	journal_is_used_while_only_writes_fail state_of_hung_daemon_is_unknown \
+	dead_master_is_replaced_and_reported_on_a_slow_disk
+for name; do
+	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty
+	scenario "$name"
+	rig_stop
+done
+tap_done

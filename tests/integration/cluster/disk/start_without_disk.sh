@@ -1,0 +1,127 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# start_without_disk.sh: check that a node that boots without its storage reports this without flooding the
+# log, keeps retrying, and starts as soon as the quorum disk appears. Also check what it reports about
+# an unsafe quorum disk file.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+cluster_enter "$@"
+
+# as_service [NAME=VALUE...]: run qdiskd on node 2 as a service manager would, with process 1 as its
+# parent and with NOTIFY_SOCKET set. Its stderr is appended to $RIG_ST/said.
+as_service() {
+	rm -f "$RIG_ST/code"
+	# shellcheck disable=SC2016	# for the shell in the node
+	node_exec 2 env NOTIFY_SOCKET=/run/notify.sock "$@" bash -c '
+		(exec > /dev/null 2>> "$1/said" < /dev/null
+		pid=$BASHPID
+		until grep -q "^PPid:.1$" /proc/$pid/status; do sleep 0.1; done
+		exec "$0" -c /etc/cluster/cluster.conf) &
+		echo $! > /run/service.pid' "$RIG_BUILD/qdiskd" "$RIG_ST"
+}
+# shellcheck disable=SC2016	# for the shell in the node
+service_runs() { node_exec 2 bash -c 'kill -0 "$(cat /run/service.pid)" 2> /dev/null'; }
+service_gone() { ! service_runs; }
+said() { grep -c . "$RIG_ST/said"; }
+tries() { node_exec 2 stat -c %y /run/qdiskd/refused; }
+tried_since() { [ "$(tries)" != "$1" ]; }
+notified() { grep -qa "$1" "$RIG_ST/notified"; }
+
+first_start_without_disk_exits_with_the_reason() {
+	corosync_start 1 2
+	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
+	node_spawn 2 socat -u UNIX-RECV:/run/notify.sock "CREATE:$RIG_ST/notified"
+	await 10 node_exec 2 test -S /run/notify.sock
+	as_service
+	await 30 service_gone
+	grep -q "^qdiskd: no device has the label 'rig'" "$RIG_ST/said"
+	[ "$(said)" = 1 ]
+}
+
+# If systemd restarted qdiskd for each attempt, every attempt would add eight lines to the journal.
+later_starts_retry_in_one_process_and_log_once() {
+	local i last
+	as_service
+	await 30 notified "READY=1"
+	notified "STATUS=cannot start yet: no device has the label"
+	for i in 1 2 3 4; do
+		last=$(tries)
+		await 30 tried_since "$last"
+	done
+	service_runs
+	[ "$(said)" -le 2 ] || { diag "$(cat "$RIG_ST/said")"; return 1; }
+	grep -q "retrying every 5 s, next report in 60.0 s" "$RIG_ST/said"
+}
+
+tools_report_why_the_daemon_cannot_start() {
+	refute node_exec 2 "$RIG_BUILD/qdisk-tool" status 2> "$RIG_ST/told"
+	grep -q "qdiskd cannot start on this node, and keeps retrying: no device has the label 'rig'" "$RIG_ST/told"
+	refute node_exec 2 "$RIG_BUILD/check_qdisk" > "$RIG_ST/told"
+	grep -q "CRITICAL - qdiskd cannot start on this node, and keeps retrying: no device" "$RIG_ST/told"
+}
+
+waiting_process_starts_when_disk_appears() {
+	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
+	qdiskd_start 1
+	await $((20 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	service_runs
+	grep -q "^qdiskd: starting now, after retrying for" "$RIG_ST/said"
+	refute node_exec 2 test -e /run/qdiskd/refused
+}
+
+# qdiskd restarts itself, as after a move to another disk, and the path fails at that moment. It
+# must keep retrying, because there is no caller that could handle the failure.
+restart_keeps_retrying_when_disk_is_missing() {
+	local pid
+	pid=$(node_exec 2 cat /run/service.pid)
+	node_exec 2 kill "$pid"
+	await 20 service_gone
+	qdiskd_stop 1
+	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
+	as_service QDISKD_HERITAGE="0 0 0 0 0 2 0 0"
+	await 30 node_exec 2 grep -q "no device has the label 'rig'" /run/qdiskd/refused
+	service_runs
+	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
+	await 30 status_is 2 .label rig
+}
+
+# The share is a directory of node 2 that is made to look like an NFS mount.
+on_share() { node_exec 2 env QDISK_REBOOT=deny "$RIG_DIR/fake_mount.sh" "$RIG_ST" 'nfs nas:/q rw,hard' "$RIG_BUILD/$1" "${@:2}"; }
+file_prepare() {
+	node_power_cut 2
+	node_boot 2
+	corosync_start 2
+	rm -f "$RIG_ST/file"
+	sed "s|label=\"rig\"|device=\"$RIG_ST/file\"|" "$RIG_ST/n2/cluster.conf" > "$RIG_ST/file.conf"
+}
+link_on_a_share_is_refused() {
+	file_prepare
+	ln -s /dev/qlun "$RIG_ST/file"
+	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/said" 2>&1 &
+	await 10 grep -q 'file leads to a symbolic link' "$RIG_ST/said"
+	refute wait $!
+}
+unsafe_permissions_of_a_file_are_reported() {
+	file_prepare
+	on_share mkqdisk -y -c "$RIG_ST/file" -l rig > /dev/null 2>&1
+	chmod 666 "$RIG_ST/file"
+	on_share qdisk-tool check -c "$RIG_ST/file.conf" > "$RIG_ST/said" || :
+	grep -q disk-permissions "$RIG_ST/said"
+	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/said" 2>&1 &
+	await 30 grep -q 'file can be written or replaced by other users' "$RIG_ST/said"
+	node_power_cut 2
+}
+
+cluster_start 2 label=rig
+scenario first_start_without_disk_exits_with_the_reason
+scenario later_starts_retry_in_one_process_and_log_once
+scenario tools_report_why_the_daemon_cannot_start
+scenario waiting_process_starts_when_disk_appears
+scenario restart_keeps_retrying_when_disk_is_missing
+if dd if=/dev/zero of="$RIG_ST/direct" count=1 oflag=direct status=none && ! grep -q __asan_init "$RIG_BUILD/qdiskd"; then
+	scenario link_on_a_share_is_refused
+	scenario unsafe_permissions_of_a_file_are_reported
+else
+	skip file_on_a_share "needs direct I/O on tmpfs, and a build without sanitizers"
+fi
+tap_done

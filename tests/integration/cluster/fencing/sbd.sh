@@ -1,0 +1,169 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# sbd.sh: run sbd alongside qdiskd, on a separate disk. sbd must trust the quorum that the
+# quorum disk provides, its poison pill must work, and neither daemon may disturb the other. The
+# test also runs qdiskd's own poison-pill fencing (fence="lun") and prints how long each method
+# takes. Needs sbd, Pacemaker and FUSE.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+# shellcheck source=tests/lib/rig/pacemaker.sh
+. "$RIG_DIR/pacemaker.sh"
+# shellcheck source=tests/lib/rig/dog.sh
+. "$RIG_DIR/dog.sh"
+pacemaker_needed sbd
+cluster_enter "$@"
+dog_needed
+
+SBD_WATCHDOG_S=10
+
+# sbd_do NODE COMMAND...: run an sbd command on sbd's disk.
+sbd_do() {
+	local n=$1
+	shift
+	node_exec "$n" timeout 30 sbd -d /dev/qdata "$@"
+}
+
+# sbd_start NODE: start sbd with its syslog output redirected to a file. sbd gets /dev/null as its
+# watchdog, because qdiskd owns the real one.
+sbd_start() {
+	service_start syslog "$1" socat -u UNIX-RECV:/dev/log,mode=666 "OPEN:$RIG_ST/n$1/sbd.log,creat,append"
+	await 5 node_exec "$1" test -S /dev/log
+	service_start sbd "$1" sbd -v -d /dev/qdata -n "$(node_name "$1")" -w /dev/null -P -p /run/sbd.pid watch
+}
+# shellcheck disable=SC2016	# for the shell in the node
+sbd_runs() { node_exec "$1" sh -c 'read -r p < /run/sbd.pid && kill -0 "$p"' 2> /dev/null; }
+sbd_logged() { grep -q -- "$2" "$RIG_ST/n$1/sbd.log"; }
+sbd_trusts() { sbd_logged "$1" "Corosync is using qdevice-sync_timeout" && ! sbd_logged "$1" distrusted; }
+
+# both_join: start corosync, qdiskd and sbd on both nodes, in the order of systemd.
+both_join() {
+	local n
+	for n in 1 2; do
+		node_on "$n" || node_boot "$n"
+		service_pid fakedog "$n" > /dev/null || dog_start "$n"
+	done
+	cluster_join 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	for n in 1 2; do sbd_runs "$n" || sbd_start "$n"; done
+}
+all_runs() {
+	local n
+	both_join
+	for n in 1 2; do
+		service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"
+	done
+	await 40 pacemaker_online 1 2
+}
+
+sbd_and_qdiskd_run_on_separate_disks() {
+	all_runs
+	[ "$(sbd_do 1 list | grep -c clear)" = 2 ]
+}
+
+sbd_trusts_quorum_with_generated_sync_timeout() {
+	[ "$CONF_SYNC_TIMEOUT_MS" -le $((SBD_WATCHDOG_S * 1000)) ]
+	await 10 sbd_trusts 1
+	await 10 sbd_trusts 2
+}
+
+sbd_poison_pill_resets_victim_and_peer_stays_quorate() {
+	local victim winner
+	winner=$(a_master)
+	victim=$(others "$winner")
+	sbd_do "$winner" message "$(node_name "$victim")" reset &
+	await 20 node_died "$victim" "$since" reboot
+	diag "swallowed after $(ms_between "$since" "$(rig_now)") ms"
+	[ -z "${RIG_LONG:-}" ] || wait $! # sbd waits for twice its watchdog timeout
+	[ -z "${RIG_LONG:-}" ] || diag "and acknowledged after $(ms_between "$since" "$(rig_now)") ms"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	never_lost_quorum "$winner" "$since"
+	await 10 block_state "$victim" Evicted "$winner"
+	sbd_runs "$winner"
+}
+
+# The victim reads its eviction notice in its next cycle. It counts as fenced only once its watchdog
+# would have reset it anyway. sbd, by comparison, writes its message and waits for a configured
+# time.
+node_is_fenced_over_the_quorum_disk_by_its_poison_pill() {
+	local since winner
+	both_join
+	winner=$(a_master)
+	since=$(rig_now)
+	poison_pill_fences "$winner" "$(others "$winner")" reboot
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	never_lost_quorum "$winner" "$since"
+	no_node_fenced "$since" # no fence agent was used
+	sbd_runs "$winner"
+}
+
+# The victim's qdiskd is stalled and cannot read its eviction notice, so the watchdog resets the
+# node.
+node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
+	local since winner victim
+	both_join
+	winner=$(a_master)
+	victim=$(others "$winner")
+	since=$(rig_now)
+	qdiskd_freeze "$victim"
+	poison_pill_fences "$winner" "$victim" power
+	dog_logged "$victim" expired
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	never_lost_quorum "$winner" "$since"
+	no_node_fenced "$since"
+}
+
+# With fence="lun", the master uses poison-pill fencing for every node that it evicts, unrequested.
+node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
+	local since winner victim before
+	both_join
+	winner=$(a_master)
+	victim=$(others "$winner")
+	before=$(log_count "$winner" "fence node $CONF_name$victim success")
+	since=$(rig_now)
+	node_power_cut "$victim"
+	await $((RIG_MASTER_S + 5)) log_grown "$winner" "fence node $CONF_name$victim success" "$before"
+	await 2 status_is "$winner" '"\(.last_fence.node) \(.last_fence.result)"' "$victim success"
+	diag "fenced over the LUN $(ms_between "$since" "$(rig_now)") ms after its power was cut"
+	no_node_fenced "$since"
+}
+
+victim_rejoins_both_sbd_and_qdiskd() {
+	all_runs # sbd clears the message in the victim's slot when it starts
+	no_node_fenced "$since"
+	[ "$(sbd_do 1 list | grep -c clear)" = 2 ]
+}
+
+eviction_by_qdiskd_leaves_sbd_of_the_winner_alone() {
+	local victim winner
+	winner=$(a_master)
+	victim=$(others "$winner")
+	node_power_cut "$victim"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	steadily 5 sbd_runs "$winner"
+	never_lost_quorum "$winner" "$since"
+}
+
+# For comparison: corosync's default of sync_timeout, which is longer than the watchdog's timeout.
+sbd_distrusts_the_quorum_with_corosyncs_default() {
+	local n
+	for n in 1 2; do node_off "$n" || node_power_cut "$n"; done
+	conf_set y=30000
+	conf_write
+	all_runs
+	await 10 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
+}
+
+cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1" fence="lun"'
+pacemaker_configure stonith-enabled=true < /dev/null
+sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
+	{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
+scenario sbd_and_qdiskd_run_on_separate_disks
+scenario sbd_trusts_quorum_with_generated_sync_timeout
+scenario sbd_poison_pill_resets_victim_and_peer_stays_quorate
+scenario node_is_fenced_over_the_quorum_disk_by_its_poison_pill
+scenario_long node_is_fenced_over_the_quorum_disk_by_its_watchdog
+scenario_long node_that_has_lost_its_power_is_fenced_over_the_quorum_disk
+scenario_long victim_rejoins_both_sbd_and_qdiskd
+scenario_long eviction_by_qdiskd_leaves_sbd_of_the_winner_alone
+scenario_long sbd_distrusts_the_quorum_with_corosyncs_default
+tap_done

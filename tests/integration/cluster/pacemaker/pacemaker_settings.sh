@@ -1,0 +1,68 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# pacemaker_settings.sh: check that qdiskd follows the settings of a real Pacemaker, and that
+# its prediction of which failures the cluster would survive reflects Pacemaker's state. The fence
+# methods are in cluster.conf, and n1 is the master.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+# shellcheck source=tests/lib/rig/pacemaker.sh
+. "$RIG_DIR/pacemaker.sh"
+# shellcheck source=tests/lib/rig/faults.sh
+. "$RIG_DIR/faults.sh"
+pacemaker_needed crm_attribute
+cluster_enter "$@"
+
+scenario_reset() { tap_done; exit 1; }	# each scenario continues the previous one
+property_set() { node_exec 2 crm_attribute --name "$1" --update "$2"; }
+suspended_because() { status_is "$1" "(.fencing_suspended // \"\") | contains(\"$2\")" true; }
+survived_losses_are() { status_is 1 '[.if_lost[] | select(.survives).loss] | join(" ")' "$1"; }
+
+file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival() {
+	cluster_join 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .master 1
+	await 20 status_is 1 '"\(.pacemaker.state) \(.fencing_suspended) \(.safe)"' "stopped null false"
+}
+
+settings_suspend_fencing_and_resume_it() {
+	pacemaker_start 1 2
+	await 60 suspended_because 1 stonith-enabled
+	await 30 property_set stonith-enabled true # Pacemaker on node 2 may still be starting
+	await 60 status_is 1 .safe true
+	await 5 log_contains 1 "settings no longer suspend fencing"
+}
+
+standby_node_does_not_count_as_a_survivor() {
+	node_exec 2 crm_attribute --node n1 --name standby --update on
+	await 20 survived_losses_are "master disk network"
+}
+
+# The master's own Pacemaker is stopped, so it learns of the maintenance from the status block of n2.
+paused_node_is_not_evicted_in_maintenance_mode() {
+	property_set maintenance-mode true
+	await 20 suspended_because 1 "Pacemaker is in maintenance mode"
+	pacemaker_stop 1
+	node_exec 1 touch /var/lib/pacemaker/cib/cib.xml # avoids waiting for the periodic check
+	await 60 suspended_because 1 "another node"
+	node_freeze 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) status_is 1 '"\(.corosync.members) \(.visible)"' "[1] [1]"
+	steadily 2 status_is 1 '.nodes[1].evicted' false
+	no_node_fenced "$since"
+}
+
+node_is_turned_off_when_the_maintenance_ends() {
+	pacemaker_start 1
+	await 60 status_is 1 .pacemaker.state running
+	await 30 node_exec 1 crm_attribute --name maintenance-mode --update false
+	await 60 log_contains 1 "fence n2 success"
+	[ "$(awk '$2 == "off" || $2 == "reboot" { print $2 }' "$RIG_ST/fence.log" | sort -u)" = off ]
+}
+
+cluster_start 2 votes=1
+for n in 1 2; do node_exec $n install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-*} /usr/sbin; done
+primitive fence stonith:fence_qdisk | pacemaker_configure stonith-enabled=false stonith-action=off
+scenario file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival
+scenario settings_suspend_fencing_and_resume_it
+scenario standby_node_does_not_count_as_a_survivor
+scenario paused_node_is_not_evicted_in_maintenance_mode
+scenario node_is_turned_off_when_the_maintenance_ends
+tap_done

@@ -1,0 +1,56 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# partition.sh: partition the network, with the master on either side, and check that exactly one
+# partition keeps quorum. The quorum disk has 4096-byte sectors.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../cluster.sh"
+cluster_enter "$@"
+
+# split_is_won_by "WINNERS" "LOSERS": partition the network, and then repair it. The winners must
+# never lose quorum, the losers must become inquorate, and no node may be fenced.
+split_is_won_by() {
+	local since n
+	since=$(rig_now)
+	rig_split "$1" "$2"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$1"
+	for n in $2; do await "$RIG_MEMBERSHIP_S" node_blocked "$n" "$(comma "$2")"; done
+	steadily 2 agree "$1"
+	diag "corosync waited $(answer_ms "${1%% *}" "$(comma "$1")" "$since") ms for the winners' answer, $(answer_ms "${2%% *}" "$(comma "$2")" "$since") ms for the losers'"
+	for n in $2; do
+		node_blocked "$n"
+		refute status_is "$n" .vote.state cast
+		diag "both sides said quorate for $(quorum_overlap_ms "${1%% *}" "$(comma "$1")" "$n" "$since") ms (n$n)"
+	done
+	unharmed "$1" "$since"
+	rig_heal
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	unharmed "$1" "$since"
+}
+
+split_with_the_master_in_the_majority() {
+	split_is_won_by "$(a_master) $(a_follower 1)" "$(a_follower 2)"
+}
+
+split_with_the_master_alone_is_won_by_the_majority() { split_is_won_by "$(others "$(a_master)")" "$(a_master)"; }
+
+# The winners die while the loser is cut off and inquorate. The loser must fence them and take over.
+winners_of_a_split_die_and_the_loser_takes_over() {
+	local master partner loser
+	master=$(a_master) partner=$(a_follower 1) loser=$(a_follower 2)
+	rig_split "$master $partner" "$loser"
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(others "$loser")"
+	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
+	node_power_cut "$master" "$partner"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$loser"
+	await 10 fenced_once "$master" "$since"
+	await 10 fenced_once "$partner" "$since"
+	rig_heal
+	cluster_restore
+}
+
+cluster_start 3 sector=4096
+scenario cluster_starts
+scenario split_with_the_master_in_the_majority
+scenario split_with_the_master_alone_is_won_by_the_majority
+scenario winners_of_a_split_die_and_the_loser_takes_over
+tap_done
