@@ -430,7 +430,7 @@ enum qd_fence_status {
 	QD_FENCE_STATUS_NO_SUCH_NODE, /* the node is not configured */
 	QD_FENCE_STATUS_SELF,	      /* the target is this node */
 	QD_FENCE_STATUS_UNSEEN,	      /* no valid block has been read from the node's slot */
-	QD_FENCE_STATUS_OFF,	      /* fencing is disabled by fence="none" or fence="kill" */
+	QD_FENCE_STATUS_OFF,	      /* fencing is disabled by fence="none" */
 	QD_FENCE_STATUS_UNDEFINED,    /* the node has no fence method */
 	/* Poison-pill fencing is impossible, because the node's watchdog is not known to be
 	 * armed. */

@@ -192,7 +192,7 @@ static void verdict_print(const struct subject *t, const char *name, enum fence_
 		(void)printf(
 			"%s: NO FENCE METHOD is configured for qdiskd; %s\n", name,
 			t->config->fence == QD_FENCE_POISON_PILL
-				? "fence=\"lun\" needs none"
+				? "fence=\"poison_pill\" needs none"
 				: "the node can be fenced only if Pacemaker has a device for it");
 	else
 		(void)printf("it is NOT KNOWN whether %s can be fenced\n", name);

@@ -165,7 +165,7 @@ static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
  */
 static int fence(struct parameters *p)
 {
-	const bool poison_pill = is(p->method, "lun");
+	const bool poison_pill = is(p->method, "poison_pill");
 	const char *begin = poison_pill ? "fence-poison-pill" : "fence";
 	const uint64_t limit_ms = 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
 	uint64_t end_ms = clock_now_ms() + limit_ms, answered_ms = clock_now_ms();
@@ -230,7 +230,7 @@ static int list(const struct parameters *p, bool show)
 	int r = tool_ask(p->socket, "fence-list", LIST_MS, reply, sizeof(reply));
 
 	/* Pacemaker uses a device only for the nodes that it lists, also while qdiskd is down. */
-	if (r < 0 && (is(p->method, "lun") || !fence_local_list(reply, sizeof(reply)))) {
+	if (r < 0 && (is(p->method, "poison_pill") || !fence_local_list(reply, sizeof(reply)))) {
 		r = tool_ask(p->socket, "fence-list", REQUEST_TIMEOUT_MS - LIST_MS, reply,
 			     sizeof(reply));
 		if (r < 0)
@@ -295,14 +295,14 @@ static void usage(FILE *out)
 {
 	(void)fprintf(
 		out,
-		"usage: fence_qdisk [-o ACTION] [-n NODE] [-m configured|lun] [-t SECONDS]\n"
+		"usage: fence_qdisk [-o ACTION] [-n NODE] [-m configured|poison_pill] [-t SECONDS]\n"
 		"                   [-S SOCKET] [-v] [-h] [-V]\n"
 		"\n"
 		"  -o, --action=ACTION  reboot (default) or off: fence the node; or on,\n"
 		"                       status, list, monitor, metadata, validate-all\n"
 		"  -n, --plug=NODE      name or ID of the node\n"
 		"  -m, --method=METHOD  configured (default): qdiskd's fence setting;\n"
-		"                       lun: a poison pill over the quorum disk\n"
+		"                       poison_pill: a poison pill over the quorum disk\n"
 		"  -t, --timeout=SECONDS\n"
 		"                       how long to wait for the outcome (default: as long as\n"
 		"                       qdiskd is fencing, otherwise %u)\n"
@@ -355,8 +355,8 @@ static const char *parameters_validate(struct parameters *p, bool needs_plug)
 {
 	if (p->timeout[0] && !tool_number(p->timeout, 1, 86400, &p->timeout_s))
 		return "timeout must be given in whole seconds, from 1 to 86400";
-	if (!is(p->method, "configured") && !is(p->method, "lun"))
-		return "method must be 'configured' or 'lun'";
+	if (!is(p->method, "configured") && !is(p->method, "poison_pill"))
+		return "method must be 'configured' or 'poison_pill'";
 	if (needs_plug && !p->plug[0])
 		return "no node was specified; use --plug or plug=";
 	return NULL;

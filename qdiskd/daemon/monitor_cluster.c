@@ -53,10 +53,10 @@ static qd_mask absent_members(const struct qd_state *state)
  * that 0 means "not reported". Append new values at the end, for compatibility between versions.
  */
 static const char *const value_name[] = {
-	"token",	"votes",	"expected_votes", "interval",	  "tko",
-	"tko_up",	"upgrade_wait", "master_wait",	  "path_timeout", "timeout",
-	"sync_timeout", "min_score",	"heuristics",	  "master_wins",  "reboot",
-	"allow_kill",	"without_disk", "fencing",	  "fence=lun",
+	"token",	"votes",	"expected_votes", "interval",	       "tko",
+	"tko_up",	"upgrade_wait", "master_wait",	  "path_timeout",      "timeout",
+	"sync_timeout", "min_score",	"heuristics",	  "master_wins",       "reboot",
+	"allow_kill",	"outage_mode",	"fencing",	  "fence=poison_pill",
 };
 #define VALUES (sizeof(value_name) / sizeof(value_name[0]))
 
@@ -67,7 +67,7 @@ static struct cs_values values_of(const struct qd_params *p)
 				 p->timings.master_wait, (uint32_t)p->path_timeout_ms,
 				 p->device_timeout_ms, p->sync_timeout_ms, p->min_score,
 				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill,
-				 p->without_disk, p->fencing, p->poison_pill } };
+				 p->outage_mode, p->fencing, p->poison_pill } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;

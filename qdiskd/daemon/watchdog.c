@@ -99,8 +99,8 @@ uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *watchdog)
 
 /*
  * Until the shutdown record is on the disk, peers may rely on the watchdog for poison-pill fencing,
- * either because of fence="lun" or at Pacemaker's request. The second case does not arise while the
- * machine shuts down, because Pacemaker has already stopped its services on this node.
+ * either because of fence="poison_pill" or at Pacemaker's request. The second case does not arise
+ * while the machine shuts down, because Pacemaker has already stopped its services on this node.
  */
 static bool may_disarm(const struct daemon *d)
 {
@@ -111,7 +111,7 @@ static bool may_disarm(const struct daemon *d)
 	if (!d->engine.state.stop.leaving)
 		return false;
 
-	/* With fence="lun", the master relies on the watchdog even during a shutdown. */
+	/* With fence="poison_pill", the master relies on the watchdog even during a shutdown. */
 	if (d->params.poison_pill)
 		return false;
 	return access(SHUTDOWN_FILE, F_OK) == 0;

@@ -339,7 +339,7 @@ static void parameters_read(const struct clusterconf_element *e, struct cib_devi
 	if (!device->address[0])
 		name_copy(device->address, value_below(e, "ip ipaddr"), "");
 	device->poison_pill |=
-		strcmp(device->agent, "fence_qdisk") == 0 && may_be(e, "method", "lun");
+		strcmp(device->agent, "fence_qdisk") == 0 && may_be(e, "method", "poison_pill");
 	device->isolates |= may_be(e, "provides", "unfencing") ||
 			    may_differ(e, "network_fencing network-fencing", FALSE_WORDS);
 	device->delayed |= longest_ms(e, "pcmk_delay_base pcmk_delay_max delay") > 0;

@@ -486,18 +486,18 @@ static void resolve_policy(struct resolver *l)
 	p->fast_failover = or_default(c->fast_failover, 1) != 0;
 	p->watchdog = c->watchdog[0] != '\0';
 	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
-	p->fencing = c->fence != QD_FENCE_OFF && c->fence != QD_FENCE_KILL;
+	p->fencing = c->fence != QD_FENCE_OFF;
 	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
-	p->without_disk = or_default(c->without_disk, p->fencing && !p->poison_pill &&
-							      !timings_are_explicit(&l->settings) &&
-							      has_power_fencing(c)) != 0;
-	if (p->without_disk && (!p->fencing || p->poison_pill))
+	p->outage_mode = or_default(c->outage_mode, p->fencing && !p->poison_pill &&
+							    !timings_are_explicit(&l->settings) &&
+							    has_power_fencing(c)) != 0;
+	if (p->outage_mode && (!p->fencing || p->poison_pill))
 		finding_attribute_error(
-			l, "without_disk",
+			l, "outage_mode",
 			"outage mode needs fencing that works without the quorum disk; set "
-			"without_disk to 0, or set fence to auto");
+			"outage_mode to 0, or set fence to auto");
 	if (!p->fencing)
 		finding_attribute_warning(
 			l, "fence",
@@ -507,13 +507,13 @@ static void resolve_policy(struct resolver *l)
 	if (p->poison_pill && !p->watchdog)
 		finding_attribute_error(
 			l, "fence",
-			"lun needs a watchdog on every node, to reset a node that cannot "
+			"poison_pill needs a watchdog on every node, to reset a node that cannot "
 			"read its poison pill; set watchdog to a device such as "
 			"/dev/watchdog, or set fence to auto");
 	if (p->poison_pill && l->cs_config->virtual_machine && !or_default(c->watchdog_outside, 0))
 		finding_attribute_error(
 			l, "fence",
-			"lun is not safe in a virtual machine: pausing the machine also "
+			"poison_pill is not safe in a virtual machine: pausing the machine also "
 			"pauses its watchdog, so it could resume writing after it counts "
 			"as fenced; use a fence agent, or set watchdog_outside to 1 if the "
 			"watchdog keeps running during a pause");

@@ -349,7 +349,7 @@ static bool has_left_cleanly(const struct qd_state *s, uint32_t id)
 
 	/* The end of this incarnation was recorded for outage mode, and fencing was not the
 	 * cause. */
-	return s->params.without_disk && outage_peer_has_ended(m) && !peer_fenced(m);
+	return s->params.outage_mode && outage_peer_has_ended(m) && !peer_fenced(m);
 }
 
 /* Return true if the peer claims to be master, but has timed out or is about to be declared

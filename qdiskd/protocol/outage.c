@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Outage mode (without_disk): keeps the cluster quorate while no node can reach the quorum disk.
+/* Outage mode: keeps the cluster quorate while no node can reach the quorum disk.
  *
  * The cluster then behaves as it would without a quorum disk. A partition with more than half of
  * the nodes' votes stays quorate; of two nodes with equal votes (a pair), the master does.
@@ -66,7 +66,7 @@ qd_mask qd_outage_promised_to(const struct qd_state *s)
 		/* A promise matters only if the peer can enter outage mode. If its block has
 		 * never been read, assume that it is configured like this node. */
 		if (m->block_valid ? (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE) != 0
-				   : s->params.without_disk)
+				   : s->params.outage_mode)
 			promised_to |= qd_bit(id);
 	}
 	return promised_to;
@@ -157,7 +157,7 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 	/* This node's own slot must already show that it can enter outage mode, and show its
 	 * current quorum. The peers use both values to decide whether to wait for this node; see
 	 * qd_outage_promised_to() and qd_outage_blockers(). */
-	bool ready = s->params.without_disk && (own->flags & QD_EXT_OUTAGE_CAPABLE) &&
+	bool ready = s->params.outage_mode && (own->flags & QD_EXT_OUTAGE_CAPABLE) &&
 		     own->quorum == qd_guard_advertised_quorum(&s->guard, &s->params);
 
 	if (!has_disk(s) || !s->cycle.read_ok)
@@ -168,7 +168,7 @@ void outage_apply_slots(struct qd_state *s, const struct qd_input *in)
 		return;
 
 	/* There is neither a promise to prepare for nor one to release. */
-	if (!s->params.without_disk && !s->outage.promised_to)
+	if (!s->params.outage_mode && !s->outage.promised_to)
 		return;
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
@@ -316,7 +316,7 @@ void outage_reset(struct qd_state *s)
 
 uint32_t outage_flags(const struct qd_state *s)
 {
-	return (s->params.without_disk ? QD_EXT_OUTAGE_CAPABLE : 0u) |
+	return (s->params.outage_mode ? QD_EXT_OUTAGE_CAPABLE : 0u) |
 	       (qd_outage_promised_to(s) ? QD_EXT_OUTAGE_PROMISED : 0u) |
 	       (s->outage.promised_since_ms ? QD_EXT_OUTAGE_CAPABLE | QD_EXT_OUTAGE_MODE : 0u);
 }

@@ -15,7 +15,7 @@ static bool predecessor_may_be_in_outage(const struct qd_state *s, const struct 
 
 	/* Without such a block, assume that the daemon was configured like this one. */
 	if (!conclusive)
-		return s->params.without_disk;
+		return s->params.outage_mode;
 
 	/* A daemon that has shut down or was fenced is no longer in outage mode. */
 	if ((flags & QD_EXT_LEAVING) || slot->eviction.fenced)

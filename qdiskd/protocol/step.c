@@ -146,7 +146,7 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 		memset(peer_mut(s, id), 0, sizeof(*peer_mut(s, id)));
 
 	/* The promises of outage mode were exchanged for the old set of nodes and votes. */
-	if (!next->without_disk || next->nodes != s->params.nodes ||
+	if (!next->outage_mode || next->nodes != s->params.nodes ||
 	    next->expected != s->params.expected ||
 	    memcmp(next->node_votes, s->params.node_votes, sizeof(next->node_votes)) != 0)
 		outage_reset(s);

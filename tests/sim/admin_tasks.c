@@ -26,7 +26,7 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->interval_ms = conf->slow ? 500 : QD_UNSET;
 	c->tko = conf->slow ? 20 : QD_UNSET;
 	c->path_timeout_ms = conf->heuristic ? 90000 : QD_UNSET;
-	c->without_disk = conf->without_disk;
+	c->outage_mode = conf->outage_mode;
 	c->watchdog[0] = conf->watchdog ? 'w' : '\0';
 	c->device[0] = conf->path ? 'p' : '\0';
 	(void)snprintf(c->label, sizeof(c->label), "%s", sim_disk_labels[conf->disk]);
@@ -157,7 +157,7 @@ void sim_tasks_begin(struct sim_world *w)
 				     .spare = (uint32_t)sim_plan_random(w, 0,
 									sim_regular_count(w) - 1),
 				     .watchdog = w->setup.watchdog,
-				     .without_disk = w->setup.without_disk };
+				     .outage_mode = w->setup.outage_mode };
 	if (w->setup.consensus_ms != qd_default_consensus_ms(w->setup.token_ms))
 		w->conf.consensus_ms = w->setup.consensus_ms;
 	w->conf.one_file = habit(w, &w->plan, 500);
@@ -338,7 +338,7 @@ static void heuristic(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
 	w->conf.heuristic = !w->conf.heuristic;
-	w->conf.without_disk = w->setup.without_disk && sim_rng_chance(&w->plan, 500);
+	w->conf.outage_mode = w->setup.outage_mode && sim_rng_chance(&w->plan, 500);
 }
 
 static void votes(struct sim_world *w, struct sim_node *n)

@@ -113,7 +113,7 @@ void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in
 		vote_invent(n, s, in, out);
 
 	/* A node that takes itself for the master claims to be the winner of a pair in an outage. */
-	if (n->adversary.voting == SIM_ALWAYS_CASTS && s->params.without_disk)
+	if (n->adversary.voting == SIM_ALWAYS_CASTS && s->params.outage_mode)
 		s->master = n->id;
 	qd_step_enforce(s, in, out);
 }

@@ -43,7 +43,7 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 	uint32_t masters = s->role == QD_STATE_MASTER;
 
 	if (cast && s->vote.reason == QD_REASON_OUTAGE) {
-		w->stats.without_disk += !n->cast_in_outage_mode;
+		w->stats.outage_mode_entries += !n->cast_in_outage_mode;
 		n->promised_until = w->now + 2000u * (uint64_t)s->params.timings.interval_ms;
 		return;
 	}

@@ -99,7 +99,7 @@ void sim_report_totals(const struct sim_stats *s, double wall, double cpu, const
 	       " corosyncs ended for a stale vote, %" PRIu64 " nodes went on without the disk\n"
 	       "%sfaults:",
 	       prefix, s->elections, s->evictions, s->self_fences, s->fences, s->killed_corosyncs,
-	       s->without_disk, prefix);
+	       s->outage_mode_entries, prefix);
 	for (unsigned i = 0; i < SIM_F_COUNT; i++)
 		printf("%s %" PRIu64 " %s", i ? "," : "", s->fault[i],
 		       sim_fault_text((enum sim_fault)i));

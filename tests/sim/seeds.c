@@ -181,7 +181,7 @@ static void stats_add(struct sim_stats *sum, const struct sim_stats *one)
 	sum->evictions += one->evictions;
 	sum->self_fences += one->self_fences;
 	sum->killed_corosyncs += one->killed_corosyncs;
-	sum->without_disk += one->without_disk;
+	sum->outage_mode_entries += one->outage_mode_entries;
 	sum->memberships += one->memberships;
 	sum->fences += one->fences;
 	for (unsigned i = 0; i < SIM_F_COUNT; i++)

@@ -435,7 +435,7 @@ check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
 check check_reports_circular_fencing_delegation circle configured 1 fence-circle no-watchdog
-check check_accepts_poison_pill_method_as_not_circular circle lun 0 no-watchdog
+check check_accepts_poison_pill_method_as_not_circular circle poison_pill 0 no-watchdog
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
 check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage

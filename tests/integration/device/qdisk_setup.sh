@@ -397,7 +397,7 @@ pacemaker_cluster() {
 	echo 1,2 > "$tmp/up"
 	wait "$first" && [ "$(grep '^tested' "$tmp/first")" = 'tested n2' ] || because "$(cat "$tmp/first")" || return 1
 	[ -z "$(find "$tmp"/n[12] -name cluster.conf)" ] && diff -r "$tmp"/n[12]/etc &&
-		setting_is quorum.device.qdisk.uuid "$(uuid)" && setting_is quorum.device.qdisk.without_disk 1 &&
+		setting_is quorum.device.qdisk.uuid "$(uuid)" && setting_is quorum.device.qdisk.outage_mode 1 &&
 		setting_is quorum.expected_votes "" && device_type_is n1 fence_ipmilan && device_type_is n2 fence_ipmilan &&
 		device_has n2 pcmk_host_list n2 && device_has n2 password "$awkward" && device_has n2 failure-timeout 5min &&
 		device_has n1 pcmk_host_argument port && banned_from n1 n1 && banned_from n2 n2 &&

@@ -32,7 +32,7 @@ dog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
 poison_pill_fences() {
 	local since answered died
 	since=$(rig_now)
-	node_exec "$1" timeout 20 "$RIG_BUILD/fence_qdisk" -m lun -o off -n "$2"
+	node_exec "$1" timeout 20 "$RIG_BUILD/fence_qdisk" -m poison_pill -o off -n "$2"
 	answered=$(rig_now)
 	node_died "$2" "$since" "$3"
 	died=$(died_at "$2" "$since")

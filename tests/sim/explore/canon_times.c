@@ -84,7 +84,7 @@ static void peer_times(const struct times *t, struct qd_peer *m, const struct qd
 	evidence_time(t, &m->heartbeat_after_ms, p);
 	/* The additional heartbeat_timeout allows for a late cycle. */
 	past(t, &m->last_alive_ms,
-	     (p->without_disk ? 2 : 1) * qd_vote_expiry_wait_ms(p) +
+	     (p->outage_mode ? 2 : 1) * qd_vote_expiry_wait_ms(p) +
 		     qd_heartbeat_timeout_ms(&p->timings));
 	/* This model has no unresponsive peers and no poison-pill fencing. */
 	m->last_traffic_ms = m->last_possible_pet_ms = m->outage_heartbeats_left = 0;
@@ -97,7 +97,7 @@ static void peer_times(const struct times *t, struct qd_peer *m, const struct qd
 static void state_times(const struct times *t, struct qd_engine *e, uint32_t nodes)
 {
 	struct qd_state *s = &e->state;
-	bool waits = s->params.without_disk && (s->outage.promised_to & ~s->cs.members);
+	bool waits = s->params.outage_mode && (s->outage.promised_to & ~s->cs.members);
 
 	if (!s->self.has_heartbeat)
 		s->self.completed_start_ms = 0;
@@ -186,7 +186,7 @@ static void guard_times(const struct times *t, struct qd_engine *e, uint64_t rea
 		g->slot.mark_until_ms = 0;
 
 	/* Only outage mode can cast the vote after a block without a mark. */
-	if (!g->write.marked && !s->params.without_disk)
+	if (!g->write.marked && !s->params.outage_mode)
 		g->write.grant_until_ms = g->write.mark_until_ms = 0;
 	deadline(t, &g->grant.until_ms);
 	deadline(t, &g->slot.mark_until_ms);

@@ -224,7 +224,7 @@ struct xp_setup {
 	 * Assume that a node is reset once its daemon has been stalled or dead for vote_lifetime.
 	 */
 	bool stall_reset;
-	bool outage;   /* enable without_disk, liveness messages and fencing */
+	bool outage;   /* enable outage_mode, liveness messages and fencing */
 	bool watchdog; /* the nodes have a watchdog */
 	uint32_t token_ms, consensus_ms;
 	uint32_t faults; /* the fault budget of each path */

@@ -328,7 +328,7 @@ static void params_init(struct xp_run *r, uint32_t i)
 		.expected = 2 * r->setup.nodes - 1,
 		.watchdog = r->setup.watchdog,
 		.fencing = r->setup.outage,
-		.without_disk = r->setup.outage,
+		.outage_mode = r->setup.outage,
 		.path_timeout_ms = r->setup.outage ? UINT64_MAX : 0,
 	};
 	p->eviction_timeout_ms = (uint32_t)qd_heartbeat_timeout_ms(&p->timings);

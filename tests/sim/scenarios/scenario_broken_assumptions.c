@@ -143,7 +143,7 @@ static void split_pair_with_false_fencing(struct sim_world *w)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
-	s.without_disk = true;
+	s.outage_mode = true;
 	s.fence_false_success_per_mille = 1000;
 	s.fence_min_ms = s.fence_max_ms = 2000;
 	sim_stage(w, s);

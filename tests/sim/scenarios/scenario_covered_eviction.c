@@ -46,7 +46,7 @@ SCENARIO(late_eviction_does_not_hide_next_incarnation_that_enters_outage_mode)
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *master = &w->node[0], *victim = &w->node[1];
 
-	s.without_disk = true;
+	s.outage_mode = true;
 	s.fence_min_ms = s.fence_max_ms = 400;
 	sim_stage(w, s);
 	sim_stage_wait(w, 20000);

@@ -246,7 +246,7 @@ SCENARIO(checker_accepts_loss_of_quorum_in_outage_mode_until_the_daemon_reconnec
 	struct sim_setup s = sim_stage_setup(2);
 	struct sim_node *n = &w->node[0];
 
-	s.without_disk = true;
+	s.outage_mode = true;
 	sim_stage(w, s);
 	sim_power_off(w, &w->node[1], "dies");
 	sim_stage_wait(w, 30000);

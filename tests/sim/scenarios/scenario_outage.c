@@ -10,7 +10,7 @@ static struct sim_setup setup_of(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_default_times(nodes);
 
-	s.without_disk = s.watchdog = s.master_wins = true;
+	s.outage_mode = s.watchdog = s.master_wins = true;
 	return s;
 }
 
@@ -228,7 +228,7 @@ SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 SCENARIO(no_outage_promise_is_sent_when_one_node_disables_outage_mode)
 {
 	cluster_runs(w, 2);
-	w->node[1].want.without_disk = false;
+	w->node[1].want.outage_mode = false;
 	sim_reload(&w->node[1]);
 	sim_stage_pass(w, SECOND);
 	disk_is_with(w, 0);
@@ -271,7 +271,7 @@ SCENARIO(grant_from_an_outage_is_checked_again_when_the_promise_is_released)
 	struct sim_setup s = sim_stage_default_times(3);
 	struct sim_node *first = &w->node[0], *loser = &w->node[1];
 
-	s.without_disk = true;
+	s.outage_mode = true;
 	s.fencing = false;
 	sim_stage(w, s);
 	sim_stage_pass(w, 20 * SECOND);
@@ -306,7 +306,7 @@ SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *restarts = &w->node[1];
 
-	s.without_disk = true;
+	s.outage_mode = true;
 	s.fencing = false;
 	sim_stage(w, s);
 	sim_stage_pass(w, 20 * SECOND);

@@ -32,7 +32,7 @@ static struct sim_setup setup_of(uint32_t run)
 	struct sim_setup s = sim_stage_default_times(2 + run % 2);
 
 	s.seed = 1 + run;
-	s.without_disk = true;
+	s.outage_mode = true;
 	return s;
 }
 

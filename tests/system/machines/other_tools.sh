@@ -107,7 +107,7 @@ device_update_keeps_quorum() {
 	typed 2 'systemctl stop corosync' && await nodes 1 && await quorate 1 || return 1
 	before=$(quorum_losses; main_pids qdiskd)
 	typed 1 'pcs quorum device update heuristics exec_true=/bin/true' && await has_heuristic &&
-		typed 1 'pcs quorum device update model without_disk=1 --force' &&
+		typed 1 'pcs quorum device update model outage_mode=1 --force' &&
 		[ "$(quorum_losses; main_pids qdiskd)" = "$before" ] &&
 		typed 2 'systemctl start corosync' && await by_the_disk
 }

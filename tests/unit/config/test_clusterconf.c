@@ -83,12 +83,12 @@ static const struct row rows[] = {
 	  "fence",
 	  Q(fence),
 	  QD_FENCE_AUTO,
-	  "auto, pacemaker, agents, lun, kill, none",
+	  "auto, pacemaker, agents, poison_pill, none",
 	  { { "auto", QD_FENCE_AUTO },
 	    { "agents", QD_FENCE_AGENTS },
-	    { "kill", QD_FENCE_KILL },
+	    { "poison_pill", QD_FENCE_POISON_PILL },
 	    { "none", QD_FENCE_OFF } },
-	  { "", "off", "stonith", "0" } },
+	  { "", "off", "kill", "0" } },
 	{ "heuristic",
 	  "score",
 	  H(score),
@@ -295,7 +295,7 @@ CASE(quorumd_watchdog_is_a_path, NULL, is(parse_inside("<quorumd watchdog=\"/dev
 
 TEST(all_fence_modes_are_accepted)
 {
-	static const char *const modes[] = { "auto", "pacemaker", "agents", "lun", "kill", "none" };
+	static const char *const modes[] = { "auto", "pacemaker", "agents", "poison_pill", "none" };
 	char text[64];
 
 	for (unsigned mode = 0; mode <= QD_FENCE_OFF; mode++) {

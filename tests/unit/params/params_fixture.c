@@ -30,7 +30,7 @@ void cluster(uint32_t nodes)
 	config.interval_ms = config.tko = config.tko_up = QD_UNSET;
 	config.upgrade_wait = config.master_wait = config.votes = config.path_timeout_ms = QD_UNSET;
 	config.min_score = config.reboot = config.allow_kill = config.master_wins =
-		config.without_disk = QD_UNSET;
+		config.outage_mode = QD_UNSET;
 	config.self_fence_on_timeout = config.watchdog_outside = config.fast_failover = QD_UNSET;
 	config.token_ms = config.expected_votes = QD_UNSET;
 	config.two_node = config.quorum_dev_poll_ms = config.totem.consensus = QD_UNSET;

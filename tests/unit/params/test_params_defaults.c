@@ -187,7 +187,8 @@ TEST(policy_defaults_can_be_overridden, three)
 TEST(poison_pill_fencing_is_rejected_without_a_watchdog, three)
 {
 	config.fence = QD_FENCE_POISON_PILL;
-	assert_rejected("<quorumd>: attribute fence: lun needs a watchdog", "/dev/watchdog");
+	assert_rejected("<quorumd>: attribute fence: poison_pill needs a watchdog",
+			"/dev/watchdog");
 	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
 	assert_accepted();
 	assert_true(params.fencing);
@@ -199,7 +200,7 @@ TEST(poison_pill_fencing_in_a_virtual_machine_needs_watchdog_outside, three)
 	config.fence = QD_FENCE_POISON_PILL;
 	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
 	cs_config.virtual_machine = true;
-	assert_rejected("<quorumd>: attribute fence: lun is not safe in a virtual machine",
+	assert_rejected("<quorumd>: attribute fence: poison_pill is not safe in a virtual machine",
 			"watchdog_outside to 1");
 	config.watchdog_outside = 1;
 	assert_accepted();
@@ -260,15 +261,15 @@ TEST(generated_quorum_section_is_truncated_to_fit_the_buffer, three)
 
 TEST(outage_mode_is_enabled_by_default_if_all_nodes_have_power_fencing, two)
 {
-	config.without_disk = QD_UNSET;
+	config.outage_mode = QD_UNSET;
 	for (uint32_t i = 0; i < 3; i++) {
 		config.node[0].method_count = 1;
 		config.node[1].method_count = i > 0;
 		config.node[1].unfence_count = i > 1;
 		assert_accepted();
-		assert_int_equal(params.without_disk, i == 1);
+		assert_int_equal(params.outage_mode, i == 1);
 	}
 }
 
-CASE(without_disk_needs_fencing, two, config.without_disk = 1, config.fence = QD_FENCE_OFF,
-     assert_rejected("without_disk", "needs fencing"))
+CASE(outage_mode_needs_fencing, two, config.outage_mode = 1, config.fence = QD_FENCE_OFF,
+     assert_rejected("outage_mode", "needs fencing"))

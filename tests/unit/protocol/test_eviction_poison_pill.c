@@ -6,7 +6,7 @@
 
 enum { WATCHDOG = 2000 };
 
-/* Node 1 is the master of three nodes with fence="lun". Node 3 records an armed watchdog. */
+/* Node 1 is the master of three nodes with fence="poison_pill". Node 3 records an armed watchdog. */
 static void armed(void)
 {
 	master();

@@ -18,11 +18,11 @@ static void others_show(uint32_t flags)
 	}
 }
 
-/* Run node `self_id` in a cluster with without_disk, in which node 1 is master. */
+/* Run node `self_id` in a cluster with outage_mode, in which node 1 is master. */
 static void runs_as(uint32_t self_id, uint32_t nodes)
 {
 	cluster_of(self_id, nodes);
-	m.s.params.without_disk = true;
+	m.s.params.outage_mode = true;
 	peers_are(others(), QD_STATE_RUN);
 	m.acking = others();
 	if (self_id != 1)
@@ -95,7 +95,7 @@ static void other_of_pair(void)
 static void starts_alone(void)
 {
 	cluster_of(2, 3);
-	m.s.params.without_disk = true;
+	m.s.params.outage_mode = true;
 	peers_are(others(), QD_STATE_RUN);
 	others_show(0);
 	m.heartbeating = m.following = 0;
@@ -233,7 +233,7 @@ CASE(outage_fencing_does_not_start_after_failed_read, starts_alone, m.s.params.f
      is(m.fenced, 5))
 
 CASE(startup_on_fresh_disk_assumes_vote_through_old_disk, starts_alone,
-     m.s.params.without_disk = false, own()->incarnation = 0,
+     m.s.params.outage_mode = false, own()->incarnation = 0,
      m.stays_quorate = m.in.cs.quorate = true, cycles(2), is(has_voting_mark(), true))
 
 CASE(startup_assumes_previous_daemon_was_in_outage_mode, starts_alone, own()->has_ext = true,

@@ -153,7 +153,7 @@ attribute_changes_are_applied_or_rejected_as_documented() {
 	paranoid="1" io_timeout="1"|configuration reloaded
 	min_score="1" stop_cman="1"|stop_cman="1" has no effect: a node that cannot find
 	priority="2" status_file="/run/status"|priority="2" has no effect: qdiskd always
-	fence="kill"|configuration reloaded
+	fence="none"|configuration reloaded
 	watchdog="/dev/none"|cannot apply the new watchdog: watchdog /dev/none: No such file or directory; load its driver, or the softdog module if there is no hardware watchdog; keeping the previous configuration
 	tko_up="4"|configuration reloaded
 	cman_label="other"|the new configuration (cman_label) is waiting for nodes n2, n3 to load it too ('qdisk-tool reload'); the previous configuration remains in effect

@@ -386,7 +386,7 @@ add_with_pcs_removes_expected_votes() {
 	pair_starts
 	cib_create
 	add_succeeds
-	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} without_disk=1 --force$' \
+	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} outage_mode=1 --force$' \
 		"$RIG_ST/manager.log"
 }
 

@@ -96,7 +96,7 @@ poison_pill_fencing_is_rejected_without_watchdog() {
 	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
-	! said=$(node_exec "$master" timeout 20 fence_qdisk -m lun -o off -n "n$victim" 2>&1) || return 1
+	! said=$(node_exec "$master" timeout 20 fence_qdisk -m poison_pill -o off -n "n$victim" 2>&1) || return 1
 	diag "$said"
 	[[ "$said" == "fence_qdisk: n$victim: "*"armed watchdog"* ]]
 	[ "$(ms_between "$since" "$(rig_now)")" -lt 3000 ]

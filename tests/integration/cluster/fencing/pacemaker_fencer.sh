@@ -107,7 +107,7 @@ master_does_not_repeat_the_fencing_when_its_pacemaker_starts() {
 	steadily 5 switchings_are "pdu3 reboot"
 }
 
-fencer_rig_start 3 "allow_kill: 0;without_disk: 1"
+fencer_rig_start 3 "allow_kill: 0;outage_mode: 1"
 for n in 1 2 3; do pdu_device pdu$n $n; done | pacemaker_configure stonith-timeout=120s
 scenario cluster_starts_with_ordinary_devices
 scenario member_with_hung_qdiskd_is_reported_to_the_fencer

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # sbd.sh: run sbd alongside qdiskd, on a separate disk. sbd must trust the quorum that the
 # quorum disk provides, its poison pill must work, and neither daemon may disturb the other. The
-# test also runs qdiskd's own poison-pill fencing (fence="lun") and prints how long each method
+# test also runs qdiskd's own poison-pill fencing (fence="poison_pill") and prints how long each method
 # takes. Needs sbd, Pacemaker and FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
@@ -112,7 +112,7 @@ node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
 	no_node_fenced "$since"
 }
 
-# With fence="lun", the master uses poison-pill fencing for every node that it evicts, unrequested.
+# With fence="poison_pill", the master uses poison-pill fencing for every node that it evicts, unrequested.
 node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
 	local since winner victim before
 	both_join
@@ -153,7 +153,7 @@ sbd_distrusts_the_quorum_with_corosyncs_default() {
 	await 10 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
 }
 
-cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1" fence="lun"'
+cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1" fence="poison_pill"'
 pacemaker_configure stonith-enabled=true < /dev/null
 sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
 	{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
