@@ -200,6 +200,11 @@ const struct clusterconf_rule *clusterconf_rule(const char *element,
 	return NULL;
 }
 
+bool clusterconf_rule_is_cman_only(const struct clusterconf_rule *r)
+{
+	return r->kind == AS_UNUSED || strcmp(r->name, "paranoid") == 0;
+}
+
 /* Return true if the value is stored as a uint32_t, with QD_UNSET for an absent attribute. */
 static bool is_number(const struct clusterconf_rule *r)
 {
@@ -332,10 +337,9 @@ static const char *allowed(const struct clusterconf_rule *r, const char *text, c
 	if (r->kind == AS_PATH && text[0] != '/')
 		return r->words ? "an absolute path, or \"-\" for stdout" : "an absolute path";
 	if (r->kind == AS_MS)
-		(void)snprintf(
-			ret, 128,
-			"%u.%02u to %u seconds, written like \"1\", \"0.2\", \"2s\" or \"200ms\"",
-			r->min / 1000, r->min % 1000 / 10, r->max / 1000);
+		(void)snprintf(ret, 128,
+			       "%u.%02u to %u seconds, written like \"2s\", \"0.2s\" or \"200ms\"",
+			       r->min / 1000, r->min % 1000 / 10, r->max / 1000);
 	else if (is_number(r))
 		(void)snprintf(ret, 128, "a whole number from %u to %u", r->min, r->max);
 	else
@@ -379,6 +383,34 @@ static bool reject_missing(struct clusterconf *cc, const struct clusterconf_elem
 						  e->name, r->name, r->need);
 }
 
+/*
+ * Return true if `text` is a time in corosync.conf that lacks its unit. A bare number would be
+ * ambiguous there: CMAN's times are in seconds, but corosync's are in milliseconds. Zero is the same
+ * in both units.
+ */
+static bool lacks_unit(const struct clusterconf_element *e, const struct clusterconf_rule *r,
+		       const char *text)
+{
+	uint64_t ms;
+
+	if (r->kind != AS_MS || !e->key_before)
+		return false;
+	return parse_ms(text, &ms) && ms != 0 && !strchr(text, 's');
+}
+
+/* Reject a time without a unit, and propose the units. Milliseconds cannot have a fraction. */
+static bool reject_without_unit(struct clusterconf *cc, const struct clusterconf_element *e,
+				const struct clusterconf_rule *r, const char *text)
+{
+	char place[CLUSTERCONF_PLACE_LEN], text_allowed[128], or_ms[32] = "";
+
+	if (!strchr(text, '.'))
+		(void)snprintf(or_ms, sizeof(or_ms), " or %.16sms", text);
+	return clusterconf_reject(cc, e->line, "%s\"%s\" needs a unit: write %ss%s; expected: %s",
+				  clusterconf_place_of(e, r->name, place), text, text, or_ms,
+				  allowed(r, text, text_allowed));
+}
+
 static bool read_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
 			   const struct clusterconf_rule *r, void *ret)
 {
@@ -389,6 +421,8 @@ static bool read_attribute(struct clusterconf *cc, const struct clusterconf_elem
 		return !r->need || reject_missing(cc, e, r);
 	if (r->kind == AS_KNOWN || is_ignored_delay(cc, e, r, text, ret))
 		return true;
+	if (lacks_unit(e, r, text))
+		return reject_without_unit(cc, e, r, text);
 	if (r->kind == AS_OBSOLETE) {
 		clusterconf_remark(cc, e->line,
 				   "<%s> %s=\"%.64s\" has no equivalent in corosync 3: %s", e->name,
@@ -457,7 +491,7 @@ bool clusterconf_is_disk_setting(const char *name)
 {
 	for_each_rule (r, "quorumd") {
 		if (strcmp(r->name, name) == 0)
-			return true;
+			return !clusterconf_rule_is_cman_only(r);
 	}
 	return false;
 }

@@ -91,7 +91,7 @@ int clusterconf_validate(const char *path, struct qd_config *ret,
  */
 int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, size_t error_size);
 
-/** Return true if <quorumd>, and thus the section quorum.device.qdisk, has a setting of this name. */
+/** Return true if the section quorum.device.qdisk of corosync.conf has a setting of this name. */
 bool clusterconf_is_disk_setting(const char *name);
 
 /** Print the RELAX NG schema of cluster.conf. */

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Reader for the qdisk settings in corosync.conf. It converts them into the same tree as for
- * cluster.conf, so that a setting means the same in both files.
+ * cluster.conf, so that a setting means the same in both files. attributes.c applies the two
+ * differences: in corosync.conf a time needs a unit, and CMAN's obsolete attributes are unknown.
  *
  * The settings are read from the file and not from corosync's cmap, because members of the group
  * haclient can write to cmap, and heuristics run as root. Keys are named as in cmap.

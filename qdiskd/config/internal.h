@@ -88,7 +88,7 @@ enum clusterconf_kind {
 	AS_NUMBER, /* an integer from `min` to `max` */
 	AS_DELAY,  /* like AS_NUMBER, but a negative value is ignored with a notice */
 	/* Seconds ("1", "0.2", "2s") or milliseconds ("200ms"), from `min` to `max` milliseconds.
-	 * `words`, if set, is the keyword for QD_NEVER. */
+	 * In corosync.conf, only 0 may omit the unit. `words`, if set, is the keyword for QD_NEVER. */
 	AS_MS,
 	/* "0", "no" or "off" for 0; "1", "yes" or "on" for 1. If `words` is set, the attribute also
 	 * produces the notice of AS_UNUSED. */
@@ -121,6 +121,12 @@ const struct clusterconf_rule *clusterconf_rule(const char *element,
 #define for_each_rule(r, element)                                                   \
 	for (const struct clusterconf_rule *r = clusterconf_rule(element, NULL); r; \
 	     r = clusterconf_rule(element, r))
+
+/**
+ * Return true if the attribute exists only so that CMAN's files remain valid: it has no effect, or
+ * it is a synonym for another attribute. corosync.conf has no key for such an attribute.
+ */
+bool clusterconf_rule_is_cman_only(const struct clusterconf_rule *r);
 
 /** A corosync link, from <interface> or <altname>. */
 struct clusterconf_link {

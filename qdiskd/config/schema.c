@@ -57,13 +57,20 @@ static const struct place *find_place(const char *parent, const char *name)
 	return NULL;
 }
 
-static bool is_known(const char *element, const char *attribute)
+/* Return true if the file that `e` comes from can have the attribute that `r` describes. */
+static bool file_has(const struct clusterconf_element *e, const struct clusterconf_rule *r)
 {
-	for_each_rule (r, element) {
+	return !e->key_before || !clusterconf_rule_is_cman_only(r);
+}
+
+/* Return true if `e` can have this attribute, by the rules for the element named `as`. */
+static bool is_known(const struct clusterconf_element *e, const char *as, const char *attribute)
+{
+	for_each_rule (r, as) {
 		if (strcmp(r->name, attribute) == 0)
-			return true;
+			return file_has(e, r);
 	}
-	return strcmp(element, "logging_daemon") == 0 && is_known("logging", attribute);
+	return strcmp(as, "logging_daemon") == 0 && is_known(e, "logging", attribute);
 }
 
 /* The message does not quote the value: it may be a password= in the wrong element. */
@@ -72,11 +79,14 @@ static bool reject_attribute(struct clusterconf *cc, const struct clusterconf_el
 {
 	char place[CLUSTERCONF_PLACE_LEN], allowed[400] = "";
 
-	for_each_rule (r, e->name)
-		qd_text_add(allowed, sizeof(allowed), " %s", r->name);
+	for_each_rule (r, e->name) {
+		if (file_has(e, r))
+			qd_text_add(allowed, sizeof(allowed), " %s", r->name);
+	}
 	return clusterconf_reject(
 		cc, e->line, "%s\"***\" is invalid: there is no such %s; expected:%s",
-		clusterconf_place_of(e, name, place), e->key_before ? "key" : "attribute", allowed);
+		clusterconf_place_of(e, name, place),
+		e->key_before ? "key, so remove it or correct its name" : "attribute", allowed);
 }
 
 static bool check_attribute(struct clusterconf *cc, const struct place *place,
@@ -94,7 +104,7 @@ static bool check_attribute(struct clusterconf *cc, const struct place *place,
 				clusterconf_place_of(e, a->name, where),
 				(unsigned)(unsigned char)*c);
 	}
-	if (place->unknown == ALLOWED || is_known(e->name, a->name))
+	if (place->unknown == ALLOWED || is_known(e, e->name, a->name))
 		return true;
 	if (place->unknown == REJECTED)
 		return reject_attribute(cc, e, a->name);

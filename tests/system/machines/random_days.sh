@@ -214,7 +214,7 @@ fence_devices_are_deleted() {
 		mistake "$1" no-stonith typed 1 'cibadmin --replace --scope configuration --xml-file /root/configuration.xml'
 }
 fence_delay_is_set() { typed 1 'pcs stonith update fence-n1 pcmk_delay_max=30s' && mistake "$1" fence-delay delay_removed; }
-one_file_is_changed() { typed 2 "sed -i 's/qdisk {/&\npath_timeout: 99/' $conf; qdisk-tool reload" && mistake "$1" differs file_copied 2; }
+one_file_is_changed() { typed 2 "sed -i 's/qdisk {/&\npath_timeout: 99s/' $conf; qdisk-tool reload" && mistake "$1" differs file_copied 2; }
 package_for_pcs_is_missing() { typed "$1" 'dpkg --remove qdisk-pcs' && mistake "$1" pcs-package package_installed "$1"; }
 daemon_is_left_off() { typed 2 'systemctl stop qdiskd' && mistake 1 node-absent daemon_started 2; }
 

@@ -2,7 +2,8 @@
 /*
  * Tests of a configuration that is in corosync.conf only. A key must yield the same struct
  * qd_config as the corresponding attribute of cluster.conf. Both files must reject the same values,
- * and the error for corosync.conf must begin with the key.
+ * and the error for corosync.conf must begin with the key. The exceptions are times without a unit
+ * and CMAN's obsolete attributes, which only cluster.conf accepts.
  */
 
 #include "clusterconf_fixture.h"
@@ -76,12 +77,12 @@ static const struct row {
 	const char *element, *name;
 	const char *good[3], *bad[2];
 } rows[] = {
-	{ "quorumd", "interval", { "1", "0.2", "200ms" }, { "0", "fast" } },
+	{ "quorumd", "interval", { "1s", "0.2s", "200ms" }, { "0", "fast" } },
 	{ "quorumd", "tko", { "3", "10" }, { "2", "ten" } },
 	{ "quorumd", "tko_up", { "1", "1000" }, { "0", "1001" } },
 	{ "quorumd", "upgrade_wait", { "1", "2" }, { "0", "-1" } },
 	{ "quorumd", "master_wait", { "2", "30" }, { "1", "" } },
-	{ "quorumd", "path_timeout", { "0", "1000ms", "never" }, { "86401", "ever" } },
+	{ "quorumd", "path_timeout", { "0", "1000ms", "never" }, { "86401s", "ever" } },
 	{ "quorumd", "votes", { "1", "255" }, { "0", "256" } },
 	{ "quorumd", "device", { "/dev/sdb" }, { "sdb", "" } },
 	{ "quorumd", "label", { "l", "my disk" }, { "", "a\nb" } },
@@ -90,12 +91,7 @@ static const struct row {
 	{ "quorumd", "reboot", { "0", "yes" }, { "2", "maybe" } },
 	{ "quorumd", "allow_kill", { "off", "1" }, { "2", "maybe" } },
 	{ "quorumd", "master_wins", { "0", "on" }, { "2", "maybe" } },
-	{ "quorumd", "paranoid", { "no", "1" }, { "2", "maybe" } },
 	{ "quorumd", "io_timeout", { "0", "1" }, { "2", "maybe" } },
-	{ "quorumd", "max_error_cycles", { "10" }, { NULL } },
-	{ "quorumd", "stop_cman", { "1" }, { NULL } },
-	{ "quorumd", "scheduler", { "rr" }, { NULL } },
-	{ "quorumd", "priority", { "1" }, { NULL } },
 	{ "quorumd", "status_file", { "-", "/run/s" }, { "s", "" } },
 	{ "quorumd", "fence", { "auto", "poison_pill", "none" }, { "maybe", "often" } },
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
@@ -106,15 +102,16 @@ static const struct row {
 	  "uuid",
 	  { "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5b" },
 	  { "0f3c2a10", "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5g" } },
-	{ "quorumd", "use_uptime", { "0" }, { NULL } },
-	{ "quorumd", "log_level", { "7" }, { NULL } },
-	{ "quorumd", "log_facility", { "local1" }, { NULL } },
 	{ "heuristic", "score", { "1", "10" }, { "0", "x" } },
-	{ "heuristic", "interval", { "2", "0.5", "500ms" }, { "0", "3601" } },
+	{ "heuristic", "interval", { "2s", "0.5s", "500ms" }, { "0", "3601s" } },
 	{ "heuristic", "tko", { "1", "4" }, { "0", "x" } },
-	{ "heuristic", "timeout", { "1", "100ms" }, { "0", "3601" } },
+	{ "heuristic", "timeout", { "1s", "100ms" }, { "0", "3601s" } },
 	{ "heuristic", "program", { "ping -c1 -w1 192.0.2.1" }, { "", "a\nb" } },
 };
+
+/* The attributes of <quorumd> that have no key in corosync.conf. */
+static const char cman_only[] =
+	"paranoid max_error_cycles stop_cman scheduler priority use_uptime log_level log_facility";
 
 /* Return `value` in a form that can be used as the value of an XML attribute. */
 static const char *quoted(const char *value)
@@ -212,7 +209,7 @@ TEST(invalid_values_are_rejected_in_both_files)
 	}
 }
 
-/* This test fails if an attribute is added to the schema but not to `rows`. */
+/* This test fails if an attribute is added to the schema but not to `rows` or `cman_only`. */
 TEST(every_attribute_of_the_schema_has_a_row)
 {
 	static const char *const elements[] = { "quorumd", "heuristic" };
@@ -227,6 +224,8 @@ TEST(every_attribute_of_the_schema_has_a_row)
 		for (; word; word = strtok_r(NULL, " ", &save), words++) {
 			size_t i = 0;
 
+			if (qd_text_is_one_of(word, strlen(word), cman_only))
+				continue;
 			while (i < sizeof(rows) / sizeof(rows[0]) &&
 			       (strcmp(rows[i].name, word) != 0 ||
 				strcmp(rows[i].element, elements[e]) != 0))
@@ -253,8 +252,9 @@ static void assert_key_rejected(const char *key, const char *value, const char *
 
 TEST(unknown_corosync_key_is_rejected)
 {
-	assert_key_rejected("quorum.device.qdisk.tk0", "3",
-			    "there is no such key; expected: interval tko ");
+	assert_key_rejected(
+		"quorum.device.qdisk.tk0", "3",
+		"no such key, so remove it or correct its name; expected: interval tko ");
 	assert_key_rejected("quorum.device.qdisk.votes", "3", "set quorum.device.votes");
 	assert_key_rejected("quorum.device.qdisk.a.b", "3", "there is no such key");
 	assert_key_rejected("quorum.device.qdisk.", "3", "there is no such key");
@@ -264,6 +264,38 @@ TEST(unknown_corosync_key_is_rejected)
 	assert_key_rejected("quorum.device.heuristics.score_b", "1", "if exec_NAME is set");
 	assert_key_rejected("quorum.device.heuristics.mode", "maybe",
 			    "expected: on, sync (same as on), off");
+}
+
+TEST(obsolete_cman_attributes_are_unknown_keys)
+{
+	char names[sizeof(cman_only)], key[64], *rest = names;
+
+	memcpy(names, cman_only, sizeof(names));
+	for (const char *name; (name = strsep(&rest, " "));) {
+		(void)snprintf(key, sizeof(key), "quorum.device.qdisk.%s", name);
+		assert_key_rejected(key, "1", "there is no such key, so remove it");
+		lacks(allowed_of(error), name);
+		assert_false(clusterconf_is_disk_setting(name));
+	}
+	has(allowed_of(error), " watchdog_outside");
+	assert_true(clusterconf_is_disk_setting("io_timeout"));
+}
+
+TEST(time_without_unit_is_rejected)
+{
+	static const char *const times[] = {
+		"quorum.device.qdisk.interval",
+		"quorum.device.qdisk.path_timeout",
+		"quorum.device.heuristics.interval_a",
+		"quorum.device.heuristics.timeout_a",
+	};
+
+	for (size_t i = 0; i < sizeof(times) / sizeof(times[0]); i++) {
+		assert_key_rejected(times[i], "1", "\"1\" needs a unit: write 1s or 1ms; expected");
+		assert_key_rejected(times[i], "150000", "write 150000s or 150000ms; expected");
+		assert_key_rejected(times[i], "0.5", "write 0.5s; expected");
+		assert_key_rejected(times[i], "1m", "is invalid");
+	}
 }
 
 TEST(heuristics_are_ordered_by_name, no_keys)
@@ -313,7 +345,8 @@ TEST(file_with_256_keys_is_accepted, no_keys)
 		for (int i = 0; i < 32; i++) {
 			(void)snprintf(key, sizeof(key), "quorum.device.heuristics.%s_%d", names[n],
 				       i);
-			keys_add(key, "1");
+			keys_add(key,
+				 strstr(key, "interval") || strstr(key, "timeout") ? "1s" : "1");
 		}
 	}
 	while (keys.count < 256)

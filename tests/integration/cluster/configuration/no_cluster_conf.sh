@@ -107,6 +107,14 @@ wrong_value_in_a_reload_changes_nothing() {
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }
 
+time_without_unit_in_a_reload_changes_nothing() {
+	corosync_conf_only "label: rig;$timings;path_timeout: 200" 'exec_a: true'
+	reload
+	await 5 log_contains 1 'quorum.device.qdisk.path_timeout: "200" needs a unit: write 200s or 200ms;'
+	await $RIG_MASTER_S agree 1 2
+	status_is 1 '"\(.score)/\(.score_max)"' 3/3
+}
+
 # The timings of corosync and qdiskd change together on all nodes, because device_timeout and
 # sync_timeout are derived from qdiskd's timings.
 timings_change_without_downtime() {
@@ -144,6 +152,7 @@ scenario command_set_only_in_cmap_is_not_run
 scenario reload_changes_heuristics_without_disruption
 scenario reloaded_heuristic_affects_the_score
 scenario wrong_value_in_a_reload_changes_nothing
+scenario time_without_unit_in_a_reload_changes_nothing
 scenario timings_change_without_downtime
 scenario section_without_a_disk_changes_nothing
 tap_done
