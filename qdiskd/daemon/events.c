@@ -43,7 +43,7 @@ static const char *vote_event(struct daemon *d, enum qd_vote vote)
 	return "vote-lost";
 }
 
-/* Count late I/O. It counts as harmless if the vote was not withdrawn while it was in flight. */
+/* Count late I/O, and separately the late I/O during which the vote was not withdrawn. */
 static const char *late_io_event(struct daemon *d, bool back)
 {
 	struct status_counts *c = &d->snapshot.counts;
@@ -52,7 +52,7 @@ static const char *late_io_event(struct daemon *d, bool back)
 		c->io_late++;
 		d->events.votes_lost_before = c->votes_lost;
 	} else if (c->votes_lost == d->events.votes_lost_before) {
-		c->io_late_harmless++;
+		c->io_late_vote_kept++;
 	}
 	return back ? "disk-answers" : "disk-hangs";
 }

@@ -301,7 +301,7 @@ static void put_counts(struct out *o, const struct status_counts *c)
 		    { "fencing_impossible", c->fencing_impossible },
 		    { "votes_lost", c->votes_lost }, { "masters", c->masters },
 		    { "io_errors", c->io_errors }, { "io_late", c->io_late },
-		    { "io_late_harmless", c->io_late_harmless });
+		    { "io_late_vote_kept", c->io_late_vote_kept });
 	put_close(o, '}');
 }
 

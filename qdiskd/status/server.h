@@ -124,7 +124,7 @@ struct status_counts {
 	uint32_t io_errors;
 	/* Requests that were in flight for two intervals, and those among them during which the
 	 * vote was not withdrawn. */
-	uint32_t io_late, io_late_harmless;
+	uint32_t io_late, io_late_vote_kept;
 };
 
 /**

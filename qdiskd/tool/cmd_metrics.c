@@ -45,7 +45,7 @@ static const struct {
 	{ "io_errors_total", "counts.io_errors", "Failed reads and writes of the quorum disk." },
 	{ "io_late_total", "counts.io_late",
 	  "Reads and writes that were in flight for two intervals or longer." },
-	{ "faults_harmless_total", "counts.io_late_harmless",
+	{ "io_late_vote_kept_total", "counts.io_late_vote_kept",
 	  "Late reads and writes during which this node did not withdraw its vote." },
 	{ "votes_lost_total", "counts.votes_lost",
 	  "Number of times that this node withdrew the quorum disk vote." },

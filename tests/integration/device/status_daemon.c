@@ -52,7 +52,7 @@ static void advance_counters(struct status_snapshot *s)
 	struct status_counts *c = &s->counts;
 
 	c->fenced++, c->fencing_failed++, c->fencing_impossible++, c->votes_lost++, c->masters++;
-	c->io_errors++, c->io_late++, c->io_late_harmless++;
+	c->io_errors++, c->io_late++, c->io_late_vote_kept++;
 	s->late_ticks++;
 	s->read_times.power[18] += 10;
 	s->read_times.sum_us += 2600000;

@@ -85,7 +85,7 @@ void snapshot_fill(struct status_snapshot *s)
 			    .votes_lost = 2,
 			    .masters = 3,
 			    .io_late = 4,
-			    .io_late_harmless = 3 },
+			    .io_late_vote_kept = 3 },
 		.fence_node = 2,
 		.fence_result = QD_FENCE_SUCCESS,
 		.fence_ms = NOW_MS - 1200,

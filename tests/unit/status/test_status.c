@@ -78,7 +78,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"ever\":{\"median_us\":89,\"p99_us\":155,\"max_us\":41000},\"sum_us\":0,"
 		"\"powers\":[" ZEROS "]}},\"counts\":{\"fenced\":1,\"fencing_failed\":0,"
 		"\"fencing_impossible\":0,\"votes_lost\":2,\"masters\":3,\"io_errors\":0,"
-		"\"io_late\":4,\"io_late_harmless\":3},\"daemon\":{\"program\":\"\",\"inode\":0,"
+		"\"io_late\":4,\"io_late_vote_kept\":3},\"daemon\":{\"program\":\"\",\"inode\":0,"
 		"\"file\":\"\",\"read_s\":0},\"config_rejected\":null,\"next_start\":null,"
 		"\"restart\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
 		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
