@@ -1,49 +1,86 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Log problems that would otherwise go unnoticed until the next failure: a corosync member that
- * writes no heartbeats, a quorum disk that stays unavailable, and nodes whose settings differ.
+ * Log the beginning and the end of the problems that the table in status/health.c marks as logged,
+ * with the text and the remedy that the status shows. Also find the settings in which nodes differ.
  */
 #include "monitor_cluster.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
 #include "daemon.h"
-#include "system/log.h"
+#include "events.h"
 
-/* How long each problem must persist before it is logged. */
-#define ABSENT_MS      30000u /* longer than a start takes */
-#define UNAVAILABLE_MS 60000u /* longer than a path failover takes */
-#define DIFFER_MS      10000u /* longer than a reload on all nodes takes */
-#define REPEAT_MS      3600000u
+#define REPEAT_MS 3600000u
 
-/*
- * Track a condition, which holds at present if `now` is true. Return true if it should be logged:
- * once it has persisted for `limit_ms`, and then once an hour.
- */
-static bool should_log(struct persistent_condition *l, bool now, uint32_t limit_ms, uint64_t now_ms)
+/* ---- The log of problems ---- */
+
+/* Return the entry of a problem, which is added if the problem is new; NULL if there is no room. */
+static struct tracked_problem *entry_of(struct cluster_monitor *m, const struct problem_search *f)
 {
-	if (!now) {
-		*l = (struct persistent_condition){ 0 };
-		return false;
+	for (unsigned i = 0; i < m->count; i++) {
+		if (m->problem[i].type == f->type && m->problem[i].node == f->node)
+			return &m->problem[i];
 	}
-	if (!l->since_ms)
-		l->since_ms = now_ms;
-	if (now_ms - l->since_ms < limit_ms)
-		return false; /* the condition may still be transient */
-	if (l->logged_ms && now_ms - l->logged_ms < REPEAT_MS)
-		return false; /* it has been logged recently */
-	l->logged_ms = now_ms;
-	return true;
+	if (m->count == TRACKED_PROBLEMS_MAX)
+		return NULL;
+	m->problem[m->count] = (struct tracked_problem){
+		.type = f->type,
+		.node = f->node,
+		.due_ms = f->now_ms + 1000 * (uint64_t)f->type->log_after_s,
+	};
+	return &m->problem[m->count++];
 }
 
-/* Return the members that are not up on the disk. Only the master does, to avoid duplicates. */
-static qd_mask absent_members(const struct qd_state *state)
+/* A problem without a delay is logged whenever its text changes. The text of a problem with a delay
+ * may contain a duration, so that problem is repeated once an hour instead. */
+static void on_problem(const struct problem_search *f, enum problem_level level, const char *text,
+		       const char *remedy)
 {
-	if (state->role != QD_STATE_MASTER || !state->cs.connected || state->cs.syncing)
-		return 0;
-	return state->cs.members & state->params.nodes & ~state->up &
-	       ~qd_bit(state->params.node_id);
+	struct daemon *d = f->arg;
+	struct tracked_problem *entry = entry_of(&d->cluster_monitor, f);
+	char line[2 * PROBLEM_TEXT_LEN];
+
+	if (!entry)
+		return;
+	entry->found = true;
+	if (f->type->log_after_s ? f->now_ms < entry->due_ms : strcmp(entry->logged, text) == 0)
+		return;
+	entry->due_ms = f->now_ms + REPEAT_MS;
+	(void)snprintf(entry->logged, sizeof(entry->logged), "%s", text);
+	(void)snprintf(line, sizeof(line), "%s%s%s", text, remedy[0] ? "; remedy: " : "", remedy);
+	event_emit(d, level == CRITICAL ? LOG_ERR : LOG_WARNING, f->type->begin_event, f->node,
+		   line);
+}
+
+/* The message claims no repair, because a problem also ends if this node can no longer see it. */
+static void end_log(struct daemon *d, const struct tracked_problem *entry)
+{
+	char line[2 * PROBLEM_TEXT_LEN];
+
+	(void)snprintf(line, sizeof(line), "problem no longer reported: %s", entry->logged);
+	event_emit(d, LOG_NOTICE, entry->type->end_event, entry->node, line);
+}
+
+void problems_log(struct daemon *d, uint64_t now_ms)
+{
+	struct cluster_monitor *m = &d->cluster_monitor;
+
+	for (const struct problem_type *type = problem_types; type->name; type++) {
+		if (type->logged)
+			type->find(&(struct problem_search){ type, &d->snapshot, now_ms,
+							     d->snapshot.node_id, on_problem, d });
+	}
+	for (unsigned i = m->count; i > 0; i--) {
+		struct tracked_problem *entry = &m->problem[i - 1];
+
+		if (!entry->found && entry->logged[0])
+			end_log(d, entry);
+		if (!entry->found)
+			*entry = m->problem[--m->count];
+		entry->found = false;
+	}
 }
 
 /* ---- Nodes whose settings differ ---- */
@@ -91,55 +128,12 @@ void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_i
 	}
 }
 
-static void values_check(struct daemon *d, uint64_t now_ms)
+void values_check(struct daemon *d)
 {
 	const struct cs_values local = values_of(&d->params);
 	struct cs_values reported[QD_NODE_MAX];
-	char text[sizeof(d->snapshot.differs)] = "";
-	bool same;
 
 	cs_values(d->cs, d->params.node_id, &local, reported);
-	values_differ(reported, d->params.node_id, &d->cs_config, text, sizeof(text));
-	same = strcmp(text, d->snapshot.differs) == 0;
-	memcpy(d->snapshot.differs, text, sizeof(text));
-	if (should_log(&d->cluster_monitor.differs, text[0] && same, DIFFER_MS, now_ms))
-		log_line(LOG_WARNING,
-			 "settings differ between nodes: %s. Load the same configuration on "
-			 "all nodes",
-			 text);
-}
-
-void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
-{
-	const uint64_t heartbeat_age_ms =
-		now_ms -
-		(state->liveness.last_write_ms ? state->liveness.last_write_ms : d->start_ms);
-	const qd_mask absent = absent_members(state);
-
-	values_check(d, now_ms);
-	for_each_node (id, state->params.nodes) {
-		struct persistent_condition *l = &d->cluster_monitor.absent[id - 1];
-		const bool reported = l->logged_ms;
-
-		if (should_log(l, qd_has(absent, id), ABSENT_MS, now_ms))
-			log_line(
-				LOG_WARNING,
-				"node %s is a corosync member but has not been active on the quorum "
-				"disk for %llu s, so it cannot take over if other nodes fail. Run "
-				"'systemctl status qdiskd' on that node",
-				QD_NODE_TEXT(&d->cs_config, id),
-				(unsigned long long)((now_ms - l->since_ms) / 1000));
-		else if (reported && !l->logged_ms && qd_has(state->up, id))
-			log_line(LOG_NOTICE, "node %s is active on the quorum disk again",
-				 QD_NODE_TEXT(&d->cs_config, id));
-	}
-	if (should_log(&d->cluster_monitor.disk_unavailable, heartbeat_age_ms >= UNAVAILABLE_MS, 0,
-		       now_ms))
-		log_line(LOG_ERR,
-			 "quorum disk %s has not been writable for %llu s; check the "
-			 "storage. If the disk is permanently lost, label a replacement with "
-			 "'mkqdisk -c DEVICE -l %s', then run 'systemctl restart qdiskd' on "
-			 "each node",
-			 d->disk.path, (unsigned long long)(heartbeat_age_ms / 1000),
-			 d->disk.label.name);
+	values_differ(reported, d->params.node_id, &d->cs_config, d->snapshot.differs,
+		      sizeof(d->snapshot.differs));
 }

@@ -1,28 +1,33 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Log lasting problems of the cluster that would go unnoticed until the next failure. */
+/* Log the problems of the status, and find the settings in which the nodes differ. */
 #ifndef QD_DAEMON_MONITOR_CLUSTER_H
 #define QD_DAEMON_MONITOR_CLUSTER_H
 
 #include "corosync/cs.h"
-#include "qd_protocol.h"
+#include "status/problem.h"
 
 struct daemon;
 
-/** A condition that monitor_cluster.c logs only if it persists. */
-struct persistent_condition {
-	uint64_t since_ms, logged_ms; /* when it began and when it was last logged; 0 if not */
-};
+/** Room for two problems of each peer, and for those of this node. Further ones are not logged. */
+#define TRACKED_PROBLEMS_MAX (2u * QD_NODE_MAX + 16u)
 
-/** The conditions that are being watched. All zero is the initial state. */
+/** The current problems of the types that are logged. All zero is the initial state. */
 struct cluster_monitor {
-	/* Corosync members that write no heartbeats, at [node ID - 1]. */
-	struct persistent_condition absent[QD_NODE_MAX];
-	struct persistent_condition disk_unavailable; /* the disk accepts no writes */
-	struct persistent_condition differs;	      /* the nodes' settings differ */
+	struct tracked_problem {
+		const struct problem_type *type;
+		uint32_t node;
+		bool found;	 /* the running call to problems_log() has found it again */
+		uint64_t due_ms; /* when to log it next, if its type has a delay */
+		char logged[PROBLEM_TEXT_LEN]; /* the text that was last logged; "" if none */
+	} problem[TRACKED_PROBLEMS_MAX];
+	unsigned count;
 };
 
-/** Log problems that would go unnoticed until the next failure. Call this after each cycle. */
-void cluster_monitor_check(struct daemon *d, const struct qd_state *state, uint64_t now_ms);
+/** Log the problems that have begun or ended in d->snapshot. Call this after each cycle. */
+void problems_log(struct daemon *d, uint64_t now_ms);
+
+/** Exchange this node's settings with its peers, and update d->snapshot.differs. */
+void values_check(struct daemon *d);
 
 /**
  * Describe the settings in which other nodes differ from node `self_id`.

@@ -16,7 +16,6 @@
 #include "clock.h"
 #include "context.h"
 #include "daemon.h"
-#include "events.h"
 #include "log_backoff.h"
 #include "system/log.h"
 
@@ -33,8 +32,6 @@ void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outc
 	struct fence_monitor *r = &d->fence_monitor;
 	const bool refused = outcome == FENCE_FAILED || outcome == FENCE_DEGRADED;
 	const bool failed = refused || outcome == FENCE_REPORTED_OFF;
-	const bool failed_before = r->problem[id - 1][0];
-	char text[STATUS_REASON_LEN + QD_NODE_NAME_LEN + 96];
 
 	if (outcome == FENCE_PENDING) {
 		r->due_ms[id - 1] = daemon_now_ms() + r->period_ms / SETTLED;
@@ -57,16 +54,6 @@ void fence_monitor_record(struct daemon *d, uint32_t id, enum fence_outcome outc
 		       !failed	    ? ""
 		       : problem[0] ? problem
 				    : "the test gave no reason");
-	if (failed == failed_before)
-		return;
-	(void)snprintf(
-		text, sizeof(text),
-		failed ? "a fence device of %s failed its test: %s. Fix the device, then run "
-			 "'qdisk-tool test-fence'"
-		       : "the fence devices of %s are working again%s",
-		daemon_node_name(d, id), r->problem[id - 1]);
-	event_emit(d, failed ? LOG_WARNING : LOG_NOTICE,
-		   failed ? "fence-device-down" : "fence-device-up", id, text);
 }
 
 static void on_message(void *arg, enum fence_msg kind, const char *text)

@@ -20,7 +20,6 @@
 
 #include "clock.h"
 #include "daemon.h"
-#include "events.h"
 #include "exit_status.h"
 #include "options.h"
 #include "process.h"
@@ -51,11 +50,7 @@ static void would_start(struct daemon *d, const char *duplicate_warning)
 {
 	struct startup_monitor *n = &d->startup_monitor;
 
-	if (n->reason[0])
-		event_emit(d, LOG_NOTICE, "would-start", d->params.node_id,
-			   "the problem that would have prevented qdiskd from restarting on "
-			   "this node is fixed");
-	n->reason[0] = '\0';
+	d->snapshot.startup_problem[0] = '\0';
 	n->failed = false;
 	if (duplicate_warning[0] && strcmp(duplicate_warning, n->duplicate_warning) != 0)
 		log_line(LOG_WARNING, "%s", duplicate_warning);
@@ -65,16 +60,11 @@ static void would_start(struct daemon *d, const char *duplicate_warning)
 static void would_be_refused(struct daemon *d, const char *reason, uint64_t now_ms)
 {
 	struct startup_monitor *n = &d->startup_monitor;
-	char text[RUNNER_TAIL + 64];
 
 	n->due_ms = now_ms + (n->failed ? FAILING_PERIOD_MS : CONFIRM_MS);
-	if (n->failed && strcmp(n->reason, reason) != 0) {
-		(void)snprintf(text, sizeof(text), "qdiskd would fail to restart on this node: %s",
-			       reason);
-		event_emit(d, LOG_WARNING, "would-not-start", d->params.node_id, text);
-		(void)snprintf(n->reason, sizeof(n->reason), "%.*s", (int)sizeof(n->reason) - 1,
-			       reason);
-	}
+	if (n->failed)
+		(void)snprintf(d->snapshot.startup_problem, QD_FINDING_LEN, "%.*s",
+			       QD_FINDING_LEN - 1, reason);
 	n->failed = true;
 }
 
@@ -139,24 +129,15 @@ int startup_monitor_dry_run(struct daemon *d, bool prepare_restart, dry_run_done
 /* Report failed paths separately, because they neither affect quorum yet nor prevent a start. */
 static void on_paths(void *arg, const struct runner_result *r)
 {
-	struct startup_monitor *n = &((struct daemon *)arg)->startup_monitor;
+	struct check_finding *lost = &((struct daemon *)arg)->snapshot.paths;
 	char line[RUNNER_TAIL];
-	struct check_finding lost;
 
 	/* A check that has run out of time does not show that a lost path is back. */
 	if (r->end != RUNNER_EXITED || r->code != 0)
 		return;
 	last_line(r->output, line);
-	if (!check_finding_parse(line, &lost))
-		lost.text[0] = '\0';
-	if (strcmp(lost.text, n->paths.text) == 0)
-		return;
-	if (lost.text[0])
-		log_line(LOG_WARNING, "a path to the quorum disk is down: %s; remedy: %s",
-			 lost.text, lost.remedy);
-	else
-		log_line(LOG_NOTICE, "all paths to the quorum disk are available again");
-	n->paths = lost;
+	if (!check_finding_parse(line, lost))
+		lost->text[0] = '\0';
 }
 
 static void paths_check(struct daemon *d)

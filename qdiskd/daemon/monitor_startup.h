@@ -3,8 +3,6 @@
 #ifndef QD_DAEMON_MONITOR_STARTUP_H
 #define QD_DAEMON_MONITOR_STARTUP_H
 
-#include "check/config_check.h"
-#include "qd_params.h"
 #include "system/runner.h"
 
 struct daemon;
@@ -17,16 +15,13 @@ struct daemon;
  */
 typedef void (*dry_run_done_fn)(struct daemon *d, bool starts, const char *output);
 
-/** The periodic check whether qdiskd could start again on this node. */
+/** The periodic check. Its results are the members startup_problem and paths of the snapshot. */
 struct startup_monitor {
-	bool running;		     /* a check is running */
-	bool failed;		     /* the last check found that a start would fail */
-	uint64_t due_ms;	     /* when the next check is due; 0 until the first tick */
-	char reason[QD_FINDING_LEN]; /* why a start would fail; "" until two checks have failed */
+	bool running;	 /* a check is running */
+	bool failed;	 /* the last check found that a start would fail */
+	uint64_t due_ms; /* when the next check is due; 0 until the first tick */
 	/* The last warning about other disks with the same label. */
 	char duplicate_warning[RUNNER_TAIL];
-	/* What is wrong with the paths to the disk. Its text is empty if nothing is. */
-	struct check_finding paths;
 	dry_run_done_fn dry_run_done; /* of the last call to startup_monitor_dry_run() */
 };
 

@@ -15,7 +15,6 @@
 
 #include "clock.h"
 #include "daemon.h"
-#include "events.h"
 #include "monitor_fence.h"
 #include "system/file.h"
 #include "system/log.h"
@@ -210,26 +209,6 @@ static enum status_suspension suspension_of(const struct daemon *d)
 	return STATUS_NOT_SUSPENDED;
 }
 
-static void suspension_update(struct daemon *d)
-{
-	const enum status_suspension suspension = suspension_of(d);
-	char text[EVENT_TEXT_LEN];
-
-	if (suspension == d->pacemaker.suspension)
-		return;
-	d->pacemaker.suspension = suspension;
-	if (suspension == STATUS_NOT_SUSPENDED) {
-		event_emit(d, LOG_NOTICE, "fencing-resumed", d->params.node_id,
-			   "Pacemaker's settings no longer suspend fencing");
-		return;
-	}
-	(void)snprintf(text, sizeof(text),
-		       "fencing is suspended because %s; failed nodes are fenced only on request, "
-		       "but a node still self-fences if safety requires it",
-		       status_suspension_reason(suspension));
-	event_emit(d, LOG_WARNING, "fencing-suspended", d->params.node_id, text);
-}
-
 void pacemaker_watch_tick(struct daemon *d)
 {
 	struct pacemaker_watch *w = &d->pacemaker;
@@ -244,5 +223,5 @@ void pacemaker_watch_tick(struct daemon *d)
 			      (struct qd_fencing_input){ .pacemaker = fencing_of(&w->survey),
 							 .fencer = fencer_of(d),
 							 .device_fails = peer_device_fails(d) });
-	suspension_update(d);
+	d->snapshot.suspension = suspension_of(d);
 }

@@ -14,13 +14,12 @@ struct pacemaker_watch {
 	struct survey survey; /* the latest one */
 	uint64_t survey_ms;   /* when it ended, or when the daemon started */
 	struct fence_helper helper;
-	bool received;			   /* the running helper has sent its survey */
-	bool outdated;			   /* something has changed since the last survey started */
-	uint64_t changed_ms;		   /* when the CIB file or the membership last changed */
-	qd_mask members;		   /* corosync's members at that time */
-	bool watching;			   /* inotify reports changes of the CIB file */
-	bool missing_logged;		   /* the lack of that watch has been logged */
-	enum status_suspension suspension; /* as last logged */
+	bool received;	     /* the running helper has sent its survey */
+	bool outdated;	     /* something has changed since the last survey started */
+	uint64_t changed_ms; /* when the CIB file or the membership last changed */
+	qd_mask members;     /* corosync's members at that time */
+	bool watching;	     /* inotify reports changes of the CIB file */
+	bool missing_logged; /* the lack of that watch has been logged */
 };
 
 /** Start to watch the CIB file. Call this once, after qd_engine_init(). It may wait for a disk. */

@@ -297,11 +297,6 @@ static void restart_fill(struct daemon *d)
 	if (strcmp(s->reject_reason, d->reload.reject_reason) != 0)
 		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s",
 			       d->reload.reject_reason);
-	if (strcmp(s->startup_problem, d->startup_monitor.reason) != 0)
-		(void)snprintf(s->startup_problem, sizeof(s->startup_problem), "%s",
-			       d->startup_monitor.reason);
-	if (strcmp(s->paths.text, d->startup_monitor.paths.text) != 0)
-		s->paths = d->startup_monitor.paths;
 }
 
 void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
@@ -336,7 +331,6 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
 	s->pacemaker = d->pacemaker.survey;
 	s->pacemaker_ms = d->pacemaker.survey_ms;
-	s->suspension = d->pacemaker.suspension;
 	s->fence_node = state->fenced.victim;
 	s->fence_result = state->fenced.result;
 	s->fence_ms = state->fenced.ms;

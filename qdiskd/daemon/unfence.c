@@ -21,7 +21,6 @@
 #include "clock.h"
 #include "context.h"
 #include "daemon.h"
-#include "events.h"
 #include "log_backoff.h"
 #include "system/log.h"
 
@@ -83,32 +82,6 @@ static void on_unfenced(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 			 u->first_problem);
 }
 
-static void access_change_log(struct daemon *d, enum status_storage_state state)
-{
-	char text[EVENT_TEXT_LEN + STATUS_REASON_LEN];
-
-	if (state == STATUS_STORAGE_OK) {
-		event_emit(d, LOG_NOTICE, "fence-device-up", d->params.node_id,
-			   "this node has access to shared storage again");
-		return;
-	}
-	(void)snprintf(
-		text, sizeof(text), "%s: %s",
-		state == STATUS_STORAGE_CUT_OFF
-			? "this node was fenced from shared storage, or its reservation key is lost"
-			: "this node's access to shared storage cannot be checked",
-		d->unfencing.first_problem);
-	event_emit(d, LOG_ERR, "fence-device-down", d->params.node_id, text);
-}
-
-/* Waiting for Pacemaker's unfencing, and the end of that wait, are part of every normal start. */
-static bool is_news(enum status_storage_state before, enum status_storage_state now)
-{
-	if (now == before || now == STATUS_STORAGE_NOT_UNFENCED)
-		return false;
-	return before != STATUS_STORAGE_NOT_UNFENCED || now != STATUS_STORAGE_OK;
-}
-
 /* Classify the answer "off". A daemon that has never seen this node's access work waits for Pacemaker,
  * but not indefinitely: the access may have been lost before the daemon was restarted. */
 static enum status_storage_state state_without_access(struct daemon *d)
@@ -138,8 +111,6 @@ static void on_checked(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 		state = STATUS_STORAGE_UNKNOWN;
 	else
 		u->awaits_pacemaker = false;
-	if (is_news(u->status.state, state))
-		access_change_log(d, state);
 	u->status.state = state;
 	d->fence_monitor.own_key_fails =
 		u->status.in_cib && (outcome == FENCE_REPORTED_OFF || outcome == FENCE_FAILED);

@@ -6,12 +6,13 @@
  */
 #include <stdarg.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "disk/device.h"
 #include "writer.h"
+#include "problem.h"
 #include "remedy.h"
 #include "service.h"
-#include "server.h"
 
 #define FENCING_MS  10000u /* a first fencing attempt that takes longer is a problem */
 #define NAMES_MAX   4u	   /* nodes to list by name; the rest are only counted */
@@ -232,6 +233,11 @@ uint64_t status_io_in_flight_ms(const struct status_snapshot *s, uint64_t now_ms
 	return s->io_since_ms ? now_ms - s->io_since_ms : 0;
 }
 
+static bool io_hangs(const struct status_snapshot *s, uint64_t now_ms)
+{
+	return status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms;
+}
+
 bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms)
 {
 	return s->vote != QD_VOTE_WITHDRAWN && s->cast_ms &&
@@ -266,9 +272,7 @@ const char *status_disk_text(const struct status_snapshot *s, const struct statu
 	}
 	if (s->failing.error)
 		return "FAILS";
-	if (status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms)
-		return "HANGS";
-	return "ok";
+	return io_hangs(s, now_ms) ? "HANGS" : "ok";
 }
 
 /* ---- Descriptions ---- */
@@ -341,73 +345,58 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 
 /* ---- Problems ---- */
 
-/* A problem is critical if this node is not quorate, or if shared data is not protected. */
-enum level { WARNING, CRITICAL };
-
-/* The list of problems that is being written. `found` counts its entries. */
-struct problem_list {
-	struct out *o;
-	const struct status_snapshot *s;
-	uint64_t now_ms;
-	unsigned found;
-};
-
-/* Add a problem to the list, unless the list is full. */
-__attribute__((format(printf, 5, 6))) static void add_problem(struct problem_list *f,
-							      enum level level, const char *name,
+/* Report one occurrence of the problem that is being searched for. */
+__attribute__((format(printf, 4, 5))) static void add_problem(struct problem_search *f,
+							      enum problem_level level,
 							      const char *remedy,
 							      const char *format, ...)
 {
-	char text[PROBLEM_LEN];
+	char text[PROBLEM_TEXT_LEN];
 	va_list ap;
 
-	/* Warnings are expected during a maintenance window, so they are suppressed. */
-	if (f->found == STATUS_PROBLEMS_MAX || (level == WARNING && f->s->maintenance_s))
-		return;
 	va_start(ap, format);
 	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
 	va_end(ap);
-	f->found++;
-	put_open(f->o, NULL, '{');
-	put_text(f->o, "level", level == CRITICAL ? "critical" : "warning", PROBLEM_LEN);
-	put_text(f->o, "name", name, PROBLEM_LEN);
-	put_text(f->o, "text", text, PROBLEM_LEN);
-	put_text(f->o, "remedy", remedy, PROBLEM_LEN);
-	put_close(f->o, '}');
+	f->found(f, level, text, remedy);
 }
 
-static struct remedy votes_remedy(const struct problem_list *f)
+static struct remedy votes_remedy(const struct problem_search *f)
 {
 	return remedy_for_votes(f->s, running(f->s), !disk_unavailable(f->s, f->now_ms));
 }
 
-static void find_quorum(struct problem_list *f)
+static void find_corosync(struct problem_search *f)
+{
+	if (!f->s->corosync.connected)
+		add_problem(f, CRITICAL, "run 'systemctl status corosync'",
+			    "corosync is not running or does not respond");
+}
+
+static void find_quorum(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 
-	if (!s->corosync.connected)
-		add_problem(f, CRITICAL, "corosync", "run 'systemctl status corosync'",
-			    "corosync is not running or does not respond");
-	else if (!s->corosync.quorate && s->vote == QD_VOTE_CAST &&
-		 s->corosync.total_votes == votes_of(s, s->corosync.members))
-		add_problem(f, CRITICAL, "quorum",
+	if (!s->corosync.connected || s->corosync.quorate)
+		return;
+	if (s->vote == QD_VOTE_CAST && s->corosync.total_votes == votes_of(s, s->corosync.members))
+		add_problem(f, CRITICAL,
 			    s->corosync.device_disabled
 				    ? "fix corosync.conf before you restart corosync"
 				    : "if this persists, read 'journalctl -u qdiskd -p err' "
 				      "and restart corosync on this node",
 			    "this node has no quorum: corosync does not count the quorum disk");
-	else if (!s->corosync.quorate)
-		add_problem(f, CRITICAL, "quorum", votes_remedy(f).text,
+	else
+		add_problem(f, CRITICAL, votes_remedy(f).text,
 			    "this node has no quorum: it has %u of %u votes and needs %u",
 			    s->corosync.total_votes, s->corosync.expected_votes,
 			    s->corosync.quorum);
 }
 
-static void find_disabled_device(struct problem_list *f)
+static void find_disabled_device(struct problem_search *f)
 {
 	if (f->s->corosync.connected && f->s->corosync.device_disabled)
 		add_problem(
-			f, quorate(f->s) ? WARNING : CRITICAL, "device-disabled",
+			f, quorate(f->s) ? WARNING : CRITICAL,
 			"run 'qdisk-tool check', fix corosync.conf on all nodes, then run "
 			"'corosync-cfgtool -R'",
 			"corosync has disabled the quorum device: the disk's vote is not counted, and "
@@ -415,10 +404,10 @@ static void find_disabled_device(struct problem_list *f)
 }
 
 /* "crm cluster remove" can set two_node. A running corosync only ignores the option. */
-static void find_two_node(struct problem_list *f)
+static void find_two_node(struct problem_search *f)
 {
 	if (f->s->two_node)
-		add_problem(f, WARNING, "two-node",
+		add_problem(f, WARNING,
 			    "run 'sed -i /two_node:/d /etc/corosync/corosync.conf' on every node, "
 			    "then 'corosync-cfgtool -R' on one",
 			    "corosync will refuse to start again, because corosync.conf has both "
@@ -434,7 +423,7 @@ static bool first_attempt_in_time(const struct status_fencing *n, uint64_t now_m
 	return !n->since_ms || now_ms - n->since_ms < FENCING_MS;
 }
 
-static void find_fencing(struct problem_list *f)
+static void find_fencing(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 	char name[STATUS_NAME_LEN], remedy[PROBLEM_LEN];
@@ -449,20 +438,30 @@ static void find_fencing(struct problem_list *f)
 			       "powered off, run 'qdisk-tool fence-ack %s'",
 			       status_node_name(s, s->node[i].id, name));
 		add_problem(
-			f, WARNING, "fencing", remedy,
+			f, WARNING, remedy,
 			"fencing of %s has not succeeded yet, so its services cannot be recovered",
 			name);
 	}
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		if (s->node[i].id == s->fence_node && !qd_has(s->visible, s->fence_node) &&
 		    (s->fence_result == QD_FENCE_UNDEFINED || s->fence_result == QD_FENCE_NONE))
-			add_problem(f, WARNING, "fencing",
+			add_problem(f, WARNING,
 				    "configure fencing; 'qdisk-tool check' shows what is missing",
 				    "no fence method is available for %s, so shared data is "
 				    "not protected",
 				    status_node_name(s, s->fence_node, name));
+	}
+}
+
+static void find_fence_device(struct problem_search *f)
+{
+	const struct status_snapshot *s = f->s;
+	char name[STATUS_NAME_LEN];
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
+		f->node = s->node[i].id;
 		if (s->node[i].reported_off || s->node[i].device[0])
-			add_problem(f, s->node[i].reported_off ? CRITICAL : WARNING, "fence-device",
+			add_problem(f, s->node[i].reported_off ? CRITICAL : WARNING,
 				    remedy_for_fence_device(s, &s->node[i]).text,
 				    "a fence device of %s fails%s: %s",
 				    status_node_name(s, s->node[i].id, name),
@@ -472,18 +471,22 @@ static void find_fencing(struct problem_list *f)
 	}
 }
 
-static void find_pacemaker(struct problem_list *f)
+static void find_suspension(struct problem_search *f)
+{
+	if (f->s->suspension != STATUS_NOT_SUSPENDED)
+		add_problem(
+			f, WARNING, remedy_for_suspension(f->s->suspension),
+			"fencing is suspended because %s; a node still self-fences if safety requires "
+			"it",
+			status_suspension_reason(f->s->suspension));
+}
+
+static void find_pacemaker(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 
-	if (s->suspension != STATUS_NOT_SUSPENDED)
-		add_problem(
-			f, WARNING, "fencing-suspended", remedy_for_suspension(s->suspension),
-			"fencing is suspended because %s; a node still self-fences if safety requires "
-			"it",
-			status_suspension_reason(s->suspension));
 	if (service_unknown_reason(s) && s->pacemaker.state != SURVEY_PENDING)
-		add_problem(f, WARNING, "pacemaker",
+		add_problem(f, WARNING,
 			    s->pacemaker.state == SURVEY_STOPPED
 				    ? "start Pacemaker, or run 'qdisk-tool status' on another node"
 				    : "run 'crm_mon -1' to see whether Pacemaker responds",
@@ -491,41 +494,39 @@ static void find_pacemaker(struct problem_list *f)
 			    service_unknown_reason(s));
 }
 
-static void find_storage(struct problem_list *f)
+static void find_unfencing(struct problem_search *f)
 {
 	const struct status_storage *storage = &f->s->storage;
-	const struct remedy remedy = remedy_for_storage(f->s);
 
-	switch (storage->state) {
-	case STATUS_STORAGE_OK:
-		break;
-	case STATUS_STORAGE_NOT_UNFENCED:
-		if (storage->in_cib) {
-			add_problem(f, WARNING, "unfencing", remedy.text,
-				    "this node's reservation key has not been found yet; Pacemaker "
-				    "registers it when the node joins the cluster");
-			break;
-		}
-		add_problem(f, WARNING, "unfencing", remedy.text,
-			    "this node has not been unfenced yet, so no service starts on it");
-		break;
-	case STATUS_STORAGE_UNFENCING_FAILS:
-		add_problem(f, CRITICAL, "unfencing", remedy.text,
+	if (storage->state == STATUS_STORAGE_UNFENCING_FAILS)
+		add_problem(f, CRITICAL,
+			    "check that the data disks are present; qdiskd keeps retrying",
 			    "unfencing fails, so Pacemaker does not start on this node: %s",
 			    storage->why);
-		break;
-	case STATUS_STORAGE_CUT_OFF:
+	else if (storage->state == STATUS_STORAGE_NOT_UNFENCED && storage->in_cib)
+		add_problem(f, WARNING,
+			    "if this persists, check the data disks and reboot this node",
+			    "this node's reservation key has not been found yet; Pacemaker "
+			    "registers it when the node joins the cluster");
+	else if (storage->state == STATUS_STORAGE_NOT_UNFENCED)
+		add_problem(f, WARNING,
+			    "wait; qdiskd or Pacemaker unfences this node once it is quorate",
+			    "this node has not been unfenced yet, so no service starts on it");
+}
+
+static void find_storage_access(struct problem_search *f)
+{
+	const struct status_storage *storage = &f->s->storage;
+
+	if (storage->state == STATUS_STORAGE_CUT_OFF)
 		add_problem(
-			f, CRITICAL, "storage-access", remedy.text,
+			f, CRITICAL, remedy_for_cut_off(f->s).text,
 			"this node was fenced from shared storage, or its reservation key is lost: %s",
 			storage->why);
-		break;
-	case STATUS_STORAGE_UNKNOWN:
-		add_problem(f, WARNING, "storage-access", remedy.text,
+	else if (storage->state == STATUS_STORAGE_UNKNOWN)
+		add_problem(f, WARNING, "check the data disks and this node's fence devices",
 			    "this node's access to shared storage cannot be checked: %s",
 			    storage->why);
-		break;
-	}
 }
 
 /* Return true if it is known that this node could not fence another one, or could not take over
@@ -539,78 +540,89 @@ static bool takeover_blocked(const struct status_snapshot *s)
 	return service_lacks_storage(s);
 }
 
-static void find_outage(struct problem_list *f)
+static void find_outage(struct problem_search *f)
 {
 	char since[32] = "";
 
 	if (!f->s->outage.active || !quorate(f->s))
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
-	add_problem(f, WARNING, "outage-mode",
+	add_problem(f, WARNING,
 		    "restore the quorum disk; until then, avoid reboots, because qdiskd "
 		    "cannot start without it",
 		    "the quorum disk has been unavailable for %s; the cluster is in outage mode",
 		    since);
 }
 
-static void find_disk(struct problem_list *f)
+static void find_disk_fails(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
-	uint32_t half_us = 500 * s->timings.interval_ms, read_us = s->latencies.read.p99_us,
-		 write_us = s->latencies.write.p99_us,
-		 worst_us = read_us > write_us ? read_us : write_us;
 	char since[32] = "";
 
-	if (s->failing.error) {
-		qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
-		add_problem(
-			f, WARNING, "disk-fails", remedy_for_disk(s).text,
-			"quorum disk I/O has been failing on this node for %s: cannot %s %.80s: %s",
-			since, s->failing.write ? "write" : "read", s->device,
-			device_error(s->failing.error));
-	} else if (status_io_in_flight_ms(s, f->now_ms) > 2 * (uint64_t)s->timings.interval_ms) {
-		qd_text_add_time(since, sizeof(since), status_io_in_flight_ms(s, f->now_ms));
-		add_problem(f, WARNING, "disk-hangs", remedy_for_disk(s).text,
-			    "quorum disk I/O has been hanging on this node for %s: %.80s", since,
-			    s->device);
-	} else if (worst_us > half_us) {
-		add_problem(f, WARNING, "disk-slow",
+	if (!s->failing.error)
+		return;
+	qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
+	add_problem(f, WARNING, remedy_for_disk(s).text,
+		    "quorum disk I/O has been failing on this node for %s: cannot %s %.80s: %s",
+		    since, s->failing.write ? "write" : "read", s->device,
+		    device_error(s->failing.error));
+}
+
+static void find_disk_hangs(struct problem_search *f)
+{
+	char since[32] = "";
+
+	if (f->s->failing.error || !io_hangs(f->s, f->now_ms))
+		return;
+	qd_text_add_time(since, sizeof(since), status_io_in_flight_ms(f->s, f->now_ms));
+	add_problem(f, WARNING, remedy_for_disk(f->s).text,
+		    "quorum disk I/O has been hanging on this node for %s: %.80s", since,
+		    f->s->device);
+}
+
+static void find_disk_slow(struct problem_search *f)
+{
+	const struct status_snapshot *s = f->s;
+	const uint32_t half_us = 500 * s->timings.interval_ms;
+	const uint32_t worst_us = MAX(s->latencies.read.p99_us, s->latencies.write.p99_us);
+
+	if (worst_us > half_us && !s->failing.error && !io_hangs(s, f->now_ms))
+		add_problem(f, WARNING,
 			    "check the load on the storage with 'iostat -x 1'; if this latency is "
 			    "normal, raise the timeouts as described in qdisk-admin(7)",
 			    "the quorum disk is slow: its 99th percentile latency is %u ms, which "
 			    "exceeds half the heartbeat interval (%u ms)",
 			    worst_us / 1000, half_us / 1000);
-	}
 }
 
 /* Report failed paths, which have no other symptom as long as one path still works. */
-static void find_paths(struct problem_list *f)
+static void find_paths(struct problem_search *f)
 {
 	if (f->s->paths.text[0])
-		add_problem(f, WARNING, "path-lost", f->s->paths.remedy, "%s", f->s->paths.text);
+		add_problem(f, WARNING, f->s->paths.remedy, "a path to the quorum disk is down: %s",
+			    f->s->paths.text);
 }
 
-static void find_unreadable_slots(struct problem_list *f)
+static void find_unreadable_slots(struct problem_search *f)
 {
 	char names[PROBLEM_LEN] = "";
 
 	if (f->s->unused_slots_fail)
 		add_problem(
-			f, WARNING, "slot-unreadable",
-			"replace the quorum disk; see qdisk-admin(7)",
+			f, WARNING, "replace the quorum disk; see qdisk-admin(7)",
 			"the unused part of the quorum disk cannot be read; it may have a bad sector");
 	if (!f->s->unreadable_slots)
 		return;
 	add_nodes(names, sizeof(names), f->s, f->s->unreadable_slots);
 	add_problem(
-		f, WARNING, "slot-unreadable",
+		f, WARNING,
 		"find out what else has written to the disk; starting that node repairs its slot",
 		"the slot of %s is corrupt, so a membership change may cause a loss of quorum",
 		names);
 }
 
 /* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
-static void find_absent(struct problem_list *f)
+static void find_absent(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 	char name[STATUS_NAME_LEN];
@@ -619,7 +631,8 @@ static void find_absent(struct problem_list *f)
 	     i < s->node_count && i < QD_NODE_MAX && !disk_unavailable(s, f->now_ms); i++) {
 		if (on_disk(s, &s->node[i]) || !qd_has(s->corosync.members, s->node[i].id))
 			continue;
-		add_problem(f, WARNING, "node-absent", remedy_for_member(s, &s->node[i]).text,
+		f->node = s->node[i].id;
+		add_problem(f, WARNING, remedy_for_member(s, &s->node[i]).text,
 			    "%s is a corosync member, but is not active on the quorum disk",
 			    status_node_name(s, s->node[i].id, name));
 	}
@@ -634,7 +647,7 @@ static const char *loss_name(const struct status_snapshot *s, enum loss loss,
 }
 
 /* Report the failures that would leave no node quorate. */
-static void find_risk(struct problem_list *f)
+static void find_risk(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 	char text[PROBLEM_LEN] = "", name[STATUS_NAME_LEN];
@@ -647,12 +660,12 @@ static void find_risk(struct problem_list *f)
 				    loss_name(s, (enum loss)loss, &o, name));
 	}
 	if (text[0])
-		add_problem(f, WARNING, "next-failure", votes_remedy(f).text,
+		add_problem(f, WARNING, votes_remedy(f).text,
 			    "the cluster would lose quorum if %s failed now", text);
 }
 
 /* Report the first failure that would leave the cluster quorate but without its services. */
-static void find_no_recovery(struct problem_list *f)
+static void find_no_recovery(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 	char reason[PROBLEM_LEN] = "", name[STATUS_NAME_LEN];
@@ -664,9 +677,9 @@ static void find_no_recovery(struct problem_list *f)
 		if (harm_of(&o) != HARM_NO_RECOVERY || o.obstacle.kind == OBSTACLE_MAINTENANCE)
 			continue;
 		if (o.obstacle.kind == OBSTACLE_NO_STORAGE)
-			continue; /* find_storage() has reported it */
+			continue; /* this is the problem "unfencing" or "storage-access" */
 		add_obstacle(reason, sizeof(reason), s, o.obstacle);
-		add_problem(f, WARNING, "no-recovery", remedy_for_obstacle(s, o.obstacle).text,
+		add_problem(f, WARNING, remedy_for_obstacle(s, o.obstacle).text,
 			    "the services would not recover from the loss of %s, because %s",
 			    loss_name(s, (enum loss)loss, &o, name), reason);
 		return;
@@ -674,7 +687,7 @@ static void find_no_recovery(struct problem_list *f)
 }
 
 /* Report a missing vote, unless it is expected or another problem already explains it. */
-static void find_vote(struct problem_list *f)
+static void find_vote(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 	bool masters_alone = s->master_wins && s->master && s->master != s->node_id;
@@ -691,25 +704,24 @@ static void find_vote(struct problem_list *f)
 	if (masters_alone)
 		return;
 	if (status_vote_expired(s, f->now_ms))
-		add_problem(f, WARNING, "vote", remedy_for_vote_reason(s),
+		add_problem(f, WARNING, remedy_for_vote_reason(s),
 			    "this node's quorum disk vote has expired: %s", s->vote_reason);
 	else if (s->vote == QD_VOTE_WITHDRAWN)
-		add_problem(f, WARNING, "vote", remedy_for_vote_reason(s),
+		add_problem(f, WARNING, remedy_for_vote_reason(s),
 			    "this node is not casting the quorum disk vote: %s", s->vote_reason);
 }
 
-static void find_heuristics(struct problem_list *f)
+static void find_heuristics(struct problem_search *f)
 {
 	for (uint32_t i = 0; i < f->s->heuristic_count && i < QD_HEURISTICS_MAX; i++) {
 		if (!f->s->heuristic[i].up || f->s->heuristic[i].misses > f->s->heuristic[i].tko)
-			add_problem(f, WARNING, "heuristic",
-				    "run the command manually to see why it fails",
+			add_problem(f, WARNING, "run the command manually to see why it fails",
 				    "a heuristic is failing on this node: %.120s",
 				    f->s->heuristic[i].program);
 	}
 }
 
-static void find_configuration(struct problem_list *f)
+static void find_restart(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
 	char names[PROBLEM_LEN] = "enough nodes to keep quorum without the quorum disk";
@@ -720,27 +732,77 @@ static void find_configuration(struct problem_list *f)
 	}
 	if (s->restart[0])
 		add_problem(
-			f, WARNING, "restart",
+			f, WARNING,
 			s->restart_awaits
 				? "copy the configuration there, and run 'qdisk-tool reload' there"
 				: votes_remedy(f).text,
 			"a configuration change (%.60s) is waiting for %s", s->restart, names);
-	if (s->reject_reason[0])
+}
+
+static void find_rejection(struct problem_search *f)
+{
+	if (f->s->reject_reason[0])
 		add_problem(
-			f, WARNING, "config-rejected",
+			f, WARNING,
 			"fix the errors that 'qdisk-tool check' reports, then run 'qdisk-tool reload'",
 			"qdiskd rejected the new configuration and kept the old one: %.190s%s",
-			s->reject_reason, strlen(s->reject_reason) > 190 ? "[...]" : "");
-	if (s->differs[0])
-		add_problem(f, WARNING, "differs",
+			f->s->reject_reason, strlen(f->s->reject_reason) > 190 ? "[...]" : "");
+}
+
+static void find_differences(struct problem_search *f)
+{
+	if (f->s->differs[0])
+		add_problem(f, WARNING,
 			    "copy the same configuration to all nodes, then run "
 			    "'qdisk-tool reload' on each",
-			    "the nodes are using different settings: %s", s->differs);
-	if (s->startup_problem[0])
-		add_problem(f, WARNING, "next-start",
-			    "fix this before you restart qdiskd or reboot this node",
-			    "qdiskd would not start again on this node: %s", s->startup_problem);
+			    "the nodes are using different settings: %s", f->s->differs);
 }
+
+static void find_next_start(struct problem_search *f)
+{
+	if (f->s->startup_problem[0])
+		add_problem(f, WARNING, "fix this before you restart qdiskd or reboot this node",
+			    "qdiskd would not start again on this node: %s", f->s->startup_problem);
+}
+
+const struct problem_type problem_types[] = {
+	{ "two-node", .find = find_two_node },
+	{ "device-disabled", .find = find_disabled_device },
+	{ "corosync", .find = find_corosync },
+	{ "quorum", .find = find_quorum },
+	{ "unfencing", .find = find_unfencing },
+	{ "storage-access", .find = find_storage_access, .logged = true,
+	  .begin_event = "fence-device-down", .end_event = "fence-device-up" },
+	{ "fencing", .find = find_fencing },
+	{ "fence-device", .find = find_fence_device, .logged = true,
+	  .begin_event = "fence-device-down", .end_event = "fence-device-up" },
+	{ "fencing-suspended", .find = find_suspension, .logged = true,
+	  .begin_event = "fencing-suspended", .end_event = "fencing-resumed" },
+	{ "pacemaker", .find = find_pacemaker },
+	{ "outage-mode", .find = find_outage },
+	/* These two wait longer than a path failover takes. */
+	{ "disk-fails", .find = find_disk_fails, .logged = true, .log_after_s = 60 },
+	{ "disk-hangs", .find = find_disk_hangs, .logged = true, .log_after_s = 60 },
+	{ "disk-slow", .find = find_disk_slow },
+	{ "path-lost", .find = find_paths, .logged = true },
+	{ "slot-unreadable", .find = find_unreadable_slots },
+	/* This waits longer than a start of qdiskd takes. */
+	{ "node-absent", .find = find_absent, .logged = true, .log_after_s = 30 },
+	{ "next-failure", .find = find_risk },
+	{ "no-recovery", .find = find_no_recovery },
+	{ "vote", .find = find_vote },
+	{ "heuristic", .find = find_heuristics },
+	{ "restart", .find = find_restart },
+	{ "config-rejected", .find = find_rejection },
+	/* This waits longer than a reload on all nodes takes. */
+	{ "differs", .find = find_differences, .logged = true, .log_after_s = 10 },
+	{ "next-start", .find = find_next_start, .logged = true, .begin_event = "would-not-start",
+	  .end_event = "would-start" },
+	{ "shared-memory", .find = NULL },
+	{ "old-program", .find = NULL },
+	{ "old-configuration", .find = NULL },
+	{ .name = NULL },
+};
 
 /* ---- The assessment ---- */
 
@@ -804,9 +866,32 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	put_text(o, "verdict", text, PROBLEM_LEN);
 }
 
+/* The array "problems" that is being written. */
+struct problem_array {
+	struct out *o;
+	unsigned count;
+};
+
+static void put_problem(const struct problem_search *f, enum problem_level level, const char *text,
+			const char *remedy)
+{
+	struct problem_array *array = f->arg;
+
+	/* Warnings are expected during a maintenance window, so they are suppressed. */
+	if (array->count == STATUS_PROBLEMS_MAX || (level == WARNING && f->s->maintenance_s))
+		return;
+	array->count++;
+	put_open(array->o, NULL, '{');
+	put_text(array->o, "level", level == CRITICAL ? "critical" : "warning", PROBLEM_LEN);
+	put_text(array->o, "name", f->type->name, PROBLEM_LEN);
+	put_text(array->o, "text", text, PROBLEM_LEN);
+	put_text(array->o, "remedy", remedy, PROBLEM_LEN);
+	put_close(array->o, '}');
+}
+
 void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
-	struct problem_list f = { .o = o, .s = s, .now_ms = now_ms };
+	struct problem_array array = { .o = o };
 	const bool known = can_predict(s, now_ms);
 	enum harm worst = HARM_NONE;
 
@@ -819,21 +904,10 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 	put_close(o, ']');
 	put_verdict(o, s, known, worst);
 	put_open(o, "problems", '[');
-	find_two_node(&f);
-	find_disabled_device(&f);
-	find_quorum(&f);
-	find_storage(&f);
-	find_fencing(&f);
-	find_pacemaker(&f);
-	find_outage(&f);
-	find_disk(&f);
-	find_paths(&f);
-	find_unreadable_slots(&f);
-	find_absent(&f);
-	find_risk(&f);
-	find_no_recovery(&f);
-	find_vote(&f);
-	find_heuristics(&f);
-	find_configuration(&f);
+	for (const struct problem_type *type = problem_types; type->name; type++) {
+		if (type->find)
+			type->find(&(struct problem_search){ type, s, now_ms, s->node_id,
+							     put_problem, &array });
+	}
 	put_close(o, ']');
 }

@@ -159,33 +159,21 @@ struct remedy remedy_for_disk(const struct status_snapshot *s)
 		return remedy_of(
 			"check the file server and the mount with 'qdiskd -n' and 'journalctl -k'");
 	return remedy_of(
-		"check the storage and its paths with 'multipath -ll' and 'journalctl -k'");
+		"check the storage with 'multipath -ll' and 'journalctl -k'; if the disk is "
+		"permanently lost, label a replacement with 'mkqdisk -c DEVICE -l %s', then run "
+		"'systemctl restart qdiskd' on each node",
+		s->label);
 }
 
-struct remedy remedy_for_storage(const struct status_snapshot *s)
+struct remedy remedy_for_cut_off(const struct status_snapshot *s)
 {
 	const bool in_cib = s->storage.in_cib;
 	char name[STATUS_NAME_LEN];
 
-	switch (s->storage.state) {
-	case STATUS_STORAGE_OK:
-		break;
-	case STATUS_STORAGE_NOT_UNFENCED:
-		if (in_cib)
-			return remedy_of(
-				"if this persists, check the data disks and reboot this node");
-		return remedy_of("wait; qdiskd or Pacemaker unfences this node once it is quorate");
-	case STATUS_STORAGE_UNFENCING_FAILS:
-		return remedy_of("check that the data disks are present; qdiskd keeps retrying");
-	case STATUS_STORAGE_CUT_OFF:
-		return remedy_of("reboot this node; if you are sure that it was not fenced, "
-				 "run '%s%s' instead",
-				 in_cib ? "stonith_admin --unfence " : "fence_node -U",
-				 in_cib ? status_node_name(s, s->node_id, name) : "");
-	case STATUS_STORAGE_UNKNOWN:
-		return remedy_of("check the data disks and this node's fence devices");
-	}
-	return (struct remedy){ "" };
+	return remedy_of("reboot this node; if you are sure that it was not fenced, "
+			 "run '%s%s' instead",
+			 in_cib ? "stonith_admin --unfence " : "fence_node -U",
+			 in_cib ? status_node_name(s, s->node_id, name) : "");
 }
 
 /* ---- Fencing and Pacemaker ---- */

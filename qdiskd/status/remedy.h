@@ -39,8 +39,8 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s);
 /** Return what to do about I/O to the quorum disk that fails or hangs. */
 struct remedy remedy_for_disk(const struct status_snapshot *s);
 
-/** Return what to do about s->storage. The text is empty if this node has access. */
-struct remedy remedy_for_storage(const struct status_snapshot *s);
+/** Return what to do if this node has lost its access to shared storage. */
+struct remedy remedy_for_cut_off(const struct status_snapshot *s);
 
 /** Return what to do about a fence device of `node` that has failed this node's test. */
 struct remedy remedy_for_fence_device(const struct status_snapshot *s,

@@ -11,7 +11,7 @@
 #include "client/status_reply.h"
 #include "client/exit_status.h"
 #include "status/client.h"
-#include "status/server.h"
+#include "status/problem.h"
 #include "system/file.h"
 #include "client/text.h"
 
@@ -211,29 +211,14 @@ static void print_histogram(FILE *out, json_object *l, const char *io)
  */
 static void print_problems(FILE *out, json_object *found)
 {
-	static const char *const names[] = { "corosync",	"quorum",
-					     "disk-fails",	"disk-hangs",
-					     "disk-slow",	"vote",
-					     "fence-device",	"node-absent",
-					     "fencing",		"heuristic",
-					     "shared-memory",	"restart",
-					     "old-program",	"old-configuration",
-					     "config-rejected", "differs",
-					     "next-start",	"next-failure",
-					     "path-lost",	"outage-mode",
-					     "device-disabled", "unfencing",
-					     "storage-access",	"fencing-suspended",
-					     "pacemaker",	"no-recovery",
-					     "slot-unreadable" };
-
 	print_header(out, "problem", "Whether qdisk-tool status shows this problem.");
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+	for (const struct problem_type *type = problem_types; type->name; type++) {
 		bool present = false;
 
 		for (size_t k = 0; k < reply_count(found); k++)
 			present |= strcmp(reply_string(json_object_array_get_idx(found, k), "name"),
-					  names[i]) == 0;
-		series(out, "problem", present, "problem", names[i]);
+					  type->name) == 0;
+		series(out, "problem", present, "problem", type->name);
 	}
 }
 

@@ -192,6 +192,34 @@ while read -r message; do
 done <"$dir/messages" | none messages_in_qdisk_troubleshooting_7_exist_in_the_code
 check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/messages"
 
+# ---- The table of problems ----
+
+sed -n '/^const struct problem_type problem_types/,/^};/p' qdiskd/status/health.c | tr -d '\n' |
+	grep -oE '\{ "[^}]*' >"$dir/rows"
+cut -d '"' -f 2 "$dir/rows" >"$dir/problems"
+sed -n '/^\.Ss Problems/,/^\.El/p' man/qdisk-tool.8 >"$dir/entries"
+sed -n 's/^\.It Li //p' "$dir/entries" | tr -s ', ' '\n' >"$dir/man"
+same problems_in_the_man_page_are_those_of_the_table man "$dir/man" table "$dir/problems"
+sed -n 's/^problem //p' tests/integration/device/interfaces.txt >"$dir/recorded"
+same problems_are_recorded_as_stable_interfaces interfaces.txt "$dir/recorded" table "$dir/problems"
+
+# Each line is the name of a logged problem and its delay in seconds.
+awk -F '"' '/\.logged = true/ { print $2, (sub(/.*log_after_s = /, "") ? $0 + 0 : 0) }' "$dir/rows" >"$dir/code"
+awk '$1 == ".It" { count = split(substr($0, 8), names, " , ") }
+	/^qdiskd logs / { for (i = 1; i <= count; i++) print names[i], (/ seconds\.$/ ? $(NF - 1) : 0) }' \
+	"$dir/entries" >"$dir/man"
+same logged_problems_in_the_man_page_are_those_of_the_table man "$dir/man" table "$dir/code"
+
+grep 'find = NULL' "$dir/rows" | cut -d '"' -f 2 >"$dir/table"
+tr -d '\n\t' <qdiskd/client/status_reply.c | grep -oP 'problem_add\(r, *"\K[^"]*' >"$dir/code"
+same problems_without_a_finder_are_those_of_the_tools table "$dir/table" status_reply.c "$dir/code"
+{
+	grep -ohP 'problem(=|!=|=~|!~)\\?"\K[^"\\]*' qdiskd/packages/metrics/* | tr '|' '\n'
+	grep -ohP 'reply_string\(p, "name"\), "\K[^"]*' qdiskd/agents/*.c qdiskd/tool/*.c
+} >"$dir/used"
+check alerts_and_tools_name_problems test -s "$dir/used"
+grep -vxFf "$dir/problems" "$dir/used" | none problems_that_alerts_and_tools_name_are_in_the_table
+
 # ---- Examples and numbers, validated by qdiskd -t ----
 
 # judge FILE: run qdiskd -t on FILE in a network namespace without corosync. The output goes to

@@ -95,6 +95,11 @@ facts_metric() {
 			!/^#/ { for (i = 2; i < NF; i++) print $1, "label", $i }'
 }
 
+# The names of the problems. Each has a series, whether or not the problem is present.
+facts_problem() {
+	qdisk-tool metrics -s well | sed -n 's/^ha_cluster_qdisk_problem{problem="\(.*\)"}.*/\1/p'
+}
+
 # Raising events needs a cluster, so this only finds the documented events and hook variables among
 # the strings of qdiskd. The linker may store one string as the end of another.
 facts_event() {
@@ -116,7 +121,7 @@ still_true() {
 	[ ! -s lost ] && grep -q "^$1 " "$baseline"
 }
 
-kinds=(command exit setting default json metric event libcman)
+kinds=(command exit setting default json metric problem event libcman)
 for kind in "${kinds[@]}"; do "facts_$kind" | sed "s/^/$kind /"; done | sort -u > observed
 [ "${1-}" != --record ] || sort -u -o "$baseline" "$baseline" observed || exit 99
 for kind in "${kinds[@]}"; do check "${kind}_interface_is_compatible" still_true "$kind"; done

@@ -60,12 +60,6 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	cancelled++;
 }
 
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
-		const char *text)
-{
-	(void)daemon, (void)level, (void)event, (void)node, (void)text;
-}
-
 /* Start the daemon as node `self_id` of a three-node cluster. */
 static void start_as(uint32_t self_id)
 {

@@ -12,7 +12,6 @@ static struct daemon d;
 static uint64_t now_s;
 static struct survey pacemaker; /* what the helper finds */
 static bool helper_crashes;
-static char events[256];
 
 uint64_t daemon_now_ms(void)
 {
@@ -46,13 +45,6 @@ bool fence_monitor_cannot_fence(const struct fence_monitor *r, uint32_t id)
 	return r->problem[id - 1][0];
 }
 
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
-		const char *text)
-{
-	(void)daemon, (void)level, (void)node, (void)text;
-	qd_text_add(events, sizeof(events), "%s ", event);
-}
-
 /* Let time pass, with one tick per second. Return the number of surveys. */
 static unsigned pass(unsigned seconds)
 {
@@ -79,7 +71,6 @@ static unsigned pass(unsigned seconds)
 static void setup(void)
 {
 	memset(&d, 0, sizeof(d));
-	events[0] = '\0';
 	helper_crashes = false;
 	d.params.node_id = 1;
 	d.params.nodes = d.cs_state.members = 3;
@@ -111,11 +102,12 @@ TEST(suspension_outlasts_a_failed_survey_and_ends_when_pacemaker_stops, setup)
 	(void)pass(31);
 	is(d.pacemaker.survey.state, SURVEY_UNCLEAR);
 	is(d.engine.fencing.pacemaker, QD_PACEMAKER_SUSPENDS);
+	is(d.snapshot.suspension, STATUS_SUSPENDED_MAINTENANCE);
 	helper_crashes = false;
 	pacemaker = (struct survey){ .state = SURVEY_STOPPED };
 	(void)pass(31);
 	is(d.engine.fencing.pacemaker, QD_PACEMAKER_ABSENT);
-	assert_string_equal(events, "fencing-suspended fencing-resumed ");
+	is(d.snapshot.suspension, STATUS_NOT_SUSPENDED);
 }
 
 /* Return true if the next survey has the devices of n2 tested. */

@@ -53,12 +53,6 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	helper->running = false;
 }
 
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
-		const char *text)
-{
-	(void)daemon, (void)level, (void)event, (void)node, (void)text;
-}
-
 /* Let time pass. Each task takes one second. */
 static void pass(unsigned seconds)
 {

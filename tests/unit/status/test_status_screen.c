@@ -138,10 +138,11 @@ TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 CASE(status_reports_a_lost_storage_path, setup, all_healthy(),
      (void)check_finding_parse("warning\tpath-lost\t/dev/qlun has only 1 of 2 paths\tmultipath -ll",
 			       &snapshot.paths),
-     assert_shows("  ! /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
+     assert_shows(
+	     "  ! a path to the quorum disk is down: /dev/qlun has only 1 of 2 paths\n    > multipath -ll\n"))
 CASE(lost_path_is_reported_when_message_has_no_remedy, setup, all_healthy(),
      (void)check_finding_parse("warning\tpath-lost\tany text", &snapshot.paths),
-     assert_shows("  ! any text\n"))
+     assert_shows("  ! a path to the quorum disk is down: any text\n"))
 CASE(status_makes_no_prediction_while_an_unreadable_slot_may_hide_a_mark, setup, all_healthy(),
      snapshot.unreadable_slots = qd_bit(9),
      assert_shows("cannot be assessed: a slot on the quorum disk is corrupt."),

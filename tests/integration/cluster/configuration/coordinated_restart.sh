@@ -42,8 +42,8 @@ nodes_report_which_configured_values_differ() {
 	local says='[.problems[] | select(.name == "differs").text] | join("")'
 	conf_set interval=140 tko=10
 	told 2
-	await 30 log_contains 1 "settings differ between nodes: interval 100 here, 140 on node n2"
-	await 30 log_contains 2 "settings differ between nodes: interval 140 here, 100 on node n1; interval 140 here, 100 on node n3"
+	await 30 log_contains 1 "the nodes are using different settings: interval 100 here, 140 on node n2"
+	await 30 log_contains 2 "the nodes are using different settings: interval 140 here, 100 on node n1; interval 140 here, 100 on node n3"
 	status_is 2 "$says" "the nodes are using different settings: interval 140 here, 100 on node n1; interval 140 here, 100 on node n3"
 	conf_set interval=100 tko=10
 	told 2

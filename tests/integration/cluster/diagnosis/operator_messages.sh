@@ -30,9 +30,9 @@ peers_report_member_that_is_missing_from_the_disk() {
 	status_contains 1 "Cluster rig would NOT survive the next failure."
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
 		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
-	await 45 log_contains 1 "node n2 is a corosync member but has not been active on the quorum disk for 30 s"
+	await 45 log_contains 1 "n2 is a corosync member, but is not active on the quorum disk; remedy: run 'systemctl start qdiskd"
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "node n2 is active on the quorum disk again"
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "problem no longer reported: n2 is a corosync member"
 }
 
 status_reports_failing_disk_with_its_error() {

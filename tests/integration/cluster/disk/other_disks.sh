@@ -69,7 +69,7 @@ new_snapshot_and_obstacles_to_next_start_are_reported() {
 	disk_pull 2 "$(cat "$RIG_ST/guest")"
 	node_exec 2 mv /var/lib/qdisk/disk /var/lib/qdisk/aside
 	await 100 log_contains 1 "$(cat "$RIG_ST/copy") (UUID"
-	await 100 log_contains 2 "qdiskd would fail to restart on this node: label 'rig' is on 2 devices with the same UUID"
+	await 100 log_contains 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with the same UUID"
 	status_is 1 .next_start null
 	await 10 status_is 2 .verdict "would NOT survive the next failure."
 	await 10 path_lost 2 true

@@ -71,21 +71,21 @@ master_is() { [ "$(master_of "$1")" = "$2" ]; }
 broken_fence_device_is_reported_before_it_is_needed() {
 	local fails="locked (fence_locked) FAILS, error: exit status 1"
 	await 60 status_is 3 '.fence_devices[].node' 1
-	await 5 event_log_contains "a fence device of n1 failed its test: .*fence-device-down"
+	await 5 event_log_contains "a fence device of n1 fails: .*fence-device-down"
 	refute published "login refused"
 	published "$fails"
 	log_contains 3 "agent fence_locked output: login refused"
 	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1 > "$RIG_ST/tested" || :
 	grep "agent fence_locked output: login refused" "$RIG_ST/tested"
 	refute published "login refused"
-	log_contains 3 "a fence device of n1 failed its test: $fails"
+	log_contains 3 "a fence device of n1 fails: $fails"
 	node_exec 3 "$RIG_BUILD/check_qdisk" | grep "WARNING - .* would NOT survive the next failure; a fence device of n1 fails: $fails"
-	event_log_contains "a fence device of n1 failed its test: $fails"
+	event_log_contains "a fence device of n1 fails: $fails"
 	node_exec 3 "$RIG_BUILD/qdisk-tool" metrics | grep -q 'problem="fence-device"} 1'
 	: > "$RIG_ST/unlocked"
 	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1
 	await 5 status_is 3 '.fence_devices | length' 0
-	log_contains 3 "the fence devices of n1 are working again"
+	log_contains 3 "problem no longer reported: a fence device of n1 fails"
 }
 event_log_contains() { node_exec 1 "$RIG_BUILD/qdisk-tool" why --since 1h | grep -q "$1"; }
 

@@ -28,7 +28,7 @@ settings_suspend_fencing_and_resume_it() {
 	await 60 suspended_because 1 stonith-enabled
 	await 30 property_set stonith-enabled true # Pacemaker on node 2 may still be starting
 	await 60 status_is 1 .safe true
-	await 5 log_contains 1 "settings no longer suspend fencing"
+	await 5 log_contains 1 "problem no longer reported: fencing is suspended"
 }
 
 standby_node_does_not_count_as_a_survivor() {
