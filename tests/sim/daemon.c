@@ -371,7 +371,7 @@ static void startup_check_done(struct sim_node *n)
 	discover_uuid_text(identity, leaves);
 	program.options.current_uuid = n->startup_check_migrates ? leaves : NULL;
 	program.startup_message[0] = '\0';
-	rc = programs_hang(n) ? EXIT_DEVICE : start(&program, /* looks */ true);
+	rc = programs_hang(n) ? EXIT_DEVICE : start(&program, /* check_only */ true);
 	program.options.current_uuid = NULL;
 	n->d.startup_monitor.dry_run_done(&n->d, rc == EXIT_OK, program.startup_message);
 }
@@ -448,7 +448,7 @@ bool sim_main_begin(struct sim_node *n)
 		(void)setenv(REEXEC_ENV, n->reexec_state, 1);
 	n->reexec_state[0] = '\0';
 	restart_load_state(d);
-	if (start(d, /* looks */ false) == EXIT_OK) {
+	if (start(d, /* check_only */ false) == EXIT_OK) {
 		d->reload.next_params = d->params;
 		n->reload_expected = false;
 		uses_disk(n, d->disk.path[0] == '1');
@@ -493,7 +493,7 @@ void sim_main_event(struct sim_node *n, uint32_t what)
 	else if (what == STARTUP_CHECKED)
 		startup_check_done(n);
 	else if (what == HANGUP)
-		reload_begin(&n->d, /* told */ true);
+		reload_begin(&n->d, /* requested */ true);
 	else if (what == CS_CONFIG)
 		reload_cs_config(&n->d);
 }

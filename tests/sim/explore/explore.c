@@ -225,7 +225,7 @@ static unsigned tap_assumption(unsigned number)
 	job_init(&job, 2, 1, "split", false, false);
 	job.setup.stall_reset = false;
 	job.setup.kinds = (uint64_t)1 << XP_FREEZE;
-	jobs_run(&job, 1, result, /* tell */ false);
+	jobs_run(&job, 1, result, /* verbose */ false);
 	result_print("# ", &job, result);
 	found = result->violated && xp_replay(&job.setup, job.start, result, NULL);
 	return tap(number, found, "what_the_assumption_rules_out_is_found_without_it");
@@ -327,7 +327,7 @@ static int tap_run(void)
 	unsigned number = 2, failed = tap_walks(1) + tap_assumption(2);
 	uint32_t count = jobs_plan(jobs, tap_plan, 256);
 
-	jobs_run(jobs, count, results, /* tell */ false);
+	jobs_run(jobs, count, results, /* verbose */ false);
 	for (uint32_t k = 0; k < count; k++)
 		failed += tap_job(++number, &jobs[k], &results[k]);
 	printf("1..%u\n", number);
@@ -345,7 +345,7 @@ static int table_run(uint32_t mib)
 	double seconds = 0;
 	int status = 0;
 
-	jobs_run(jobs, count, results, /* tell */ true);
+	jobs_run(jobs, count, results, /* verbose */ true);
 	for (uint32_t k = 0; k < count; k++) {
 		states += results[k].states;
 		tried += results[k].tried;
@@ -450,7 +450,7 @@ static int one_run(const struct options *o)
 	job.limits = (struct xp_limits){ .seconds = (double)o->seconds,
 					 .layers = (uint32_t)o->depth,
 					 .bytes = o->memory << 20 };
-	jobs_run(&job, 1, result, /* tell */ true);
+	jobs_run(&job, 1, result, /* verbose */ true);
 	if (result->violated && !xp_replay(&job.setup, job.start, result, ""))
 		printf("the replay does not violate it: two states were taken for one\n");
 	return job_good(result) ? 0 : 1;

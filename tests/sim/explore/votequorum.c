@@ -109,7 +109,7 @@ static bool ring_syncs(const struct xp_run *r, uint32_t i, bool announced)
 
 bool xp_announce_due(const struct xp_run *r, uint32_t i)
 {
-	return ring_syncs(r, i, /* told */ false);
+	return ring_syncs(r, i, /* announced */ false);
 }
 
 /* Announce the new ring ID and members to the clients on all members. */
@@ -133,7 +133,7 @@ void xp_announce(struct xp_run *r, uint32_t i)
 /* The sync phase can end once it is not waiting for any member's poll. */
 bool xp_synced_due(const struct xp_run *r, uint32_t i)
 {
-	if (!ring_syncs(r, i, /* told */ true))
+	if (!ring_syncs(r, i, /* announced */ true))
 		return false;
 	for (uint32_t j = 0; j < r->setup.nodes; j++) {
 		if (qd_has(r->w.node[i].co.members, xp_id(j)) && r->w.node[j].co.wait_poll)

@@ -46,7 +46,7 @@ static bool echo(void)
 /* corosync is connected, the vote has been cast with ring ID 8, and no message is in flight. */
 static void casting(void)
 {
-	cs_echo_begin(&p, /* past */ false, /* in_sync */ false);
+	cs_echo_begin(&p, /* predecessor */ false, /* syncing */ false);
 	(void)echo();
 	assert_false(request_vote(ring_8, true, false, NOW));
 	assert_true(echo());
@@ -57,7 +57,7 @@ static void casting(void)
 
 static void connected(void)
 {
-	cs_echo_begin(&p, /* past */ false, /* in_sync */ false);
+	cs_echo_begin(&p, /* predecessor */ false, /* syncing */ false);
 	(void)echo();
 }
 
@@ -207,13 +207,13 @@ TEST(vote_expires_by_the_timeout_in_effect_when_it_was_cast, casting)
 {
 	const struct cs_vote v = vote(ring_8, true);
 
-	assert_false(cs_echo_vote(&p, &v, /* heard */ false, 4 * DEVICE_TIMEOUT_MS,
+	assert_false(cs_echo_vote(&p, &v, /* delivery_proven */ false, 4 * DEVICE_TIMEOUT_MS,
 				  NOW + DEVICE_TIMEOUT_MS));
 }
 
 TEST(vote_of_the_previous_daemon_is_stale_until_the_first_echo)
 {
-	cs_echo_begin(&p, /* past */ true, /* in_sync */ false);
+	cs_echo_begin(&p, /* predecessor */ true, /* syncing */ false);
 	assert_true(cs_echo_vote_in_flight(&p));
 	cs_echo_new_membership(&p);
 	assert_true(p.stale_past);
@@ -225,7 +225,7 @@ TEST(vote_of_the_previous_daemon_is_stale_until_the_first_echo)
 /* The previous daemon voted in the previous membership and exited before the current one formed. */
 TEST(vote_of_the_previous_daemon_is_stale_at_once_in_the_sync_phase)
 {
-	cs_echo_begin(&p, /* past */ true, /* in_sync */ true);
+	cs_echo_begin(&p, /* predecessor */ true, /* syncing */ true);
 	assert_true(p.stale_past);
 	assert_true(cs_echo_vote_in_flight(&p));
 	(void)echo();
@@ -235,7 +235,7 @@ TEST(vote_of_the_previous_daemon_is_stale_at_once_in_the_sync_phase)
 
 TEST(settled_votes_of_the_previous_daemon_do_not_become_stale)
 {
-	cs_echo_begin(&p, /* past */ true, /* in_sync */ false);
+	cs_echo_begin(&p, /* predecessor */ true, /* syncing */ false);
 	assert_false(cs_echo_settled(&p));
 	cs_echo_inherit_settled(&p);
 	assert_true(cs_echo_settled(&p));
@@ -258,7 +258,7 @@ CASE(votes_stay_settled_while_a_withdrawal_is_in_flight, casting, polled(ring_8,
  */
 TEST(inherited_cast_is_not_withdrawn_while_waiting_for_an_echo)
 {
-	cs_echo_begin(&p, /* past */ true, /* in_sync */ false);
+	cs_echo_begin(&p, /* predecessor */ true, /* syncing */ false);
 	cs_echo_inherit(&p, ring_8);
 	assert_false(request_vote(ring_8, true, false, NOW));
 	assert_false(cs_echo_keep_alive(&p, DEVICE_TIMEOUT_MS, NOW));
@@ -267,7 +267,7 @@ TEST(inherited_cast_is_not_withdrawn_while_waiting_for_an_echo)
 /* The node has just booted, so no earlier daemon has voted in this corosync. */
 TEST(no_vote_is_stale_if_corosync_had_no_quorum_device)
 {
-	cs_echo_begin(&p, /* past */ false, /* in_sync */ false);
+	cs_echo_begin(&p, /* predecessor */ false, /* syncing */ false);
 	cs_echo_new_membership(&p);
 	assert_false(p.stale_past);
 }

@@ -291,7 +291,7 @@ static void change(bool score_was_sufficient)
 
 TEST(reload_keeps_state_of_heuristic_with_same_program, empty)
 {
-	change(/* was_fit */ true);
+	change(/* score_was_sufficient */ true);
 	assert_int_equal(score.count, 3);
 	assert_false(score.heuristic[0].up);
 	assert_int_equal(score.heuristic[0].misses, 3);
@@ -303,18 +303,18 @@ TEST(reload_keeps_state_of_heuristic_with_same_program, empty)
 
 TEST(reload_starts_new_heuristic_up_only_if_score_was_sufficient, empty)
 {
-	change(/* was_fit */ true);
+	change(/* score_was_sufficient */ true);
 	assert_true(score.heuristic[1].up);
 	assert_int_equal(score.heuristic[1].misses, 0);
 	empty();
-	change(/* was_fit */ false);
+	change(/* score_was_sufficient */ false);
 	assert_false(score.heuristic[1].up);
 }
 
 /* The command may contain a typo. After its first success the heuristic counts like any other. */
 TEST(reload_keeps_new_heuristic_up_until_its_first_success, empty)
 {
-	change(/* was_fit */ true);
+	change(/* score_was_sufficient */ true);
 	for (int i = 0; i < 9; i++)
 		assert_int_equal(qd_score_ended(&score, 1, QD_RUN_FAILED, NEXT),
 				 i < 2	  ? QD_HEUR_MISSED
@@ -329,7 +329,7 @@ TEST(reload_keeps_new_heuristic_up_until_its_first_success, empty)
 
 TEST(reload_schedules_each_heuristic_one_interval_later, empty)
 {
-	change(/* was_fit */ true);
+	change(/* score_was_sufficient */ true);
 	assert_int_equal(qd_score_due(&score, NEXT + 1099), -1);
 	assert_int_equal(qd_score_due(&score, NEXT + 1100), 2);
 	assert_int_equal(qd_score_due(&score, NEXT + 2100), 0);
