@@ -258,7 +258,7 @@ install: all
 		$(call obj,$($p_main)) $B/libqdisk.a -L$B -lcman $(libs) &&) true
 	$(INSTALL) -D -m 755 $B/check_qdisk $(DESTDIR)$(pluginsdir)/check_qdisk
 	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-bundle qdisk-setup-helper qdisk-relay qdisk-settings $(scripts)) \
-		qdiskd/packages/qdisk-before-removal $(DESTDIR)$(libexecdir)
+		qdiskd/packages/qdisk-package-hook $(DESTDIR)$(libexecdir)
 	$(INSTALL) -d $(DESTDIR)$(schemadir)
 	$(INSTALL) -m 644 $B/cluster.rng $(DESTDIR)$(schemadir)
 	$(INSTALL) -m 644 $B/libcman.so.3.0 $(DESTDIR)$(libdir)

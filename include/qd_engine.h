@@ -186,7 +186,7 @@ struct qd_engine {
 	 * ticks that were skipped or that found the previous cycle late. */
 	uint64_t cycles, immediate_cycles, late_ticks;
 	bool stepping; /* a step is in progress; detects reentrant calls */
-	/* The engine ignores all further input, because the node self-fences, exits or re-execs. */
+	/* The engine ignores all further input, because the node self-fences or exits. */
 	bool ended;
 
 	/* For the cycle history and the latency monitor. */
@@ -244,17 +244,6 @@ void qd_engine_set_booted(struct qd_engine *engine, bool booted);
  * @param ring  the ring ID; all zero if it is unknown
  */
 void qd_engine_set_past_ring(struct qd_engine *engine, struct qd_ring_id ring);
-
-/** Restore the state that was saved before a re-exec. Call this directly after qd_engine_init(). */
-void qd_engine_reexec_restore(struct qd_engine *engine, const struct qd_reexec_state *saved);
-
-/**
- * Halt the engine for a re-exec. It starts no further cycle and ignores all further input. The
- * engine must be idle (asserted), and qd_reexec_blocker() must have returned NULL.
- *
- * @return the state that the new program must pass to qd_engine_reexec_restore()
- */
-struct qd_reexec_state qd_engine_reexec_save(struct qd_engine *engine);
 
 /**
  * Report a tick of the periodic timer.

@@ -40,7 +40,6 @@ enum {
 enum {
 	QD_STARTED_BOOT = 1, /* the first start since the node booted */
 	QD_STARTED_AGAIN,    /* a later start */
-	QD_STARTED_REEXEC,   /* a re-exec, which does not interrupt the daemon's work */
 };
 
 /** The reason codes of three other events, whose normal case has the code 0. Stored on the disk. */

@@ -61,8 +61,7 @@ struct qd_guard_vote {
 	struct qd_ring_id ring;
 	bool cast;
 	uint64_t sent_ms; /* when the guard passed it on */
-	/* A cast that cannot be passed to corosync by this time must become a withdrawal. For a vote
-	 * from before a re-exec, this is the time at which corosync drops that vote. */
+	/* A cast that cannot be passed to corosync by this time must become a withdrawal. */
 	uint64_t good_until_ms;
 };
 
@@ -159,18 +158,6 @@ void qd_guard_init(struct qd_guard *guard, const struct qd_params *params, uint6
  * all peers, when it had this ring ID. Call this directly after qd_guard_init().
  */
 void qd_guard_set_past_ring(struct qd_guard *guard, struct qd_ring_id ring);
-
-/**
- * Tell the guard about the last vote before a re-exec. Call this directly after qd_guard_init().
- *
- * A cast implies a grant, and the mark stays on the disk during a re-exec. If corosync still has the
- * same membership, that grant therefore carries over for as long as the vote counts.
- *
- * @param cast_ms  when the vote was cast, which must not have been in outage mode; 0 if it was
- *                 withdrawn
- */
-void qd_guard_inherit_vote(struct qd_guard *guard, const struct qd_params *params,
-			   struct qd_ring_id ring, uint64_t cast_ms);
 
 /**
  * Tell the guard that the previous daemon may have cast the vote in outage mode, without a mark.

@@ -318,38 +318,6 @@ qd_mask qd_outage_promised_to(const struct qd_state *state);
  */
 qd_mask qd_outage_blockers(const struct qd_state *state);
 
-/* ---- Re-exec: qdisk-protocol(7), "Re-exec" ---- */
-
-/** The state that a daemon passes to the program that replaces it in the same process. */
-struct qd_reexec_state {
-	uint64_t incarnation;	/* the old program's incarnation; 0 if there is no saved state */
-	struct qd_ring_id ring; /* the ring ID of its last vote request */
-	uint64_t cast_ms;	/* when it cast the vote that corosync is counting; 0 if none */
-	/* If the node is master and the only member of its partition: the time until which no other
-	 * node can have replaced it. Otherwise 0. */
-	uint64_t sole_master_until_ms;
-};
-
-/**
- * Check whether the daemon may re-exec now. The caller must also wait until no cycle is running.
- *
- * @return NULL if it may, or else a static string that gives the administrator the reason
- */
-const char *qd_reexec_blocker(const struct qd_state *state);
-
-/**
- * Extract the state that must survive a re-exec. qd_reexec_blocker() must have returned NULL.
- *
- * @param cast_ms  when the vote was last cast; ignored if it has been withdrawn since
- */
-struct qd_reexec_state qd_reexec_save(const struct qd_state *state, uint64_t cast_ms);
-
-/**
- * Restore the state that was saved before a re-exec, so that the new program does not withdraw the
- * old program's vote while it starts. Call this directly after qd_state_init().
- */
-void qd_reexec_restore(struct qd_state *state, const struct qd_reexec_state *saved);
-
 /* ---- Coordinated restart, which the manual describes in qdisk-admin(7), "Coordinated restart" ---- */
 
 /**

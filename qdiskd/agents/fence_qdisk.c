@@ -90,7 +90,7 @@ static const char *ask(const struct parameters *p, const char *keyword, const ch
 	*ret_reason = strchr(reply, ' ');
 	if (!*ret_reason) {
 		*ret_reason =
-			"the reply on qdiskd's socket is not valid; after an upgrade, run 'qdisk-tool reexec'";
+			"the reply on qdiskd's socket is not valid; after an upgrade, restart qdiskd";
 		return "absent";
 	}
 	reply[*ret_reason - reply] = '\0';

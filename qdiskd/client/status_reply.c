@@ -61,8 +61,10 @@ static void files_check(json_object *r)
 
 	if (*program == '/' && stat(program, &st) == 0 &&
 	    (int64_t)st.st_ino != json_object_get_int64(reply_get(r, "daemon.inode")))
-		problem_add(r, "old-program", "run 'qdisk-tool reexec' on one node at a time",
-			    "qdiskd was upgraded, but the old version is still running");
+		problem_add(
+			r, "old-program",
+			"run 'systemctl restart qdiskd' while all nodes are running and have the disk",
+			"qdiskd was upgraded, but the old version is still running");
 	if (*file == '/' && !*reply_string(r, "config_rejected") && stat(file, &st) == 0 &&
 	    st.st_mtime > reply_number(r, "daemon.read_s"))
 		problem_add(r, "old-configuration", "run 'qdisk-tool reload'",

@@ -180,9 +180,6 @@ int cs_cpg_open(struct cs *cs)
 	cs_echo_begin(&cs->echo, known, cs->now.syncing);
 	if (cs_settled_get(&cs->settled))
 		cs_echo_inherit_settled(&cs->echo);
-	if (known && cs->inherited_ring.seq)
-		cs_echo_inherit(&cs->echo, cs->inherited_ring);
-	cs->inherited_ring.seq = 0;
 	liveness_msg_begin(&cs->liveness_msg, cs->sender);
 	liveness_msg_new_membership(&cs->liveness_msg, cs->now.ring);
 	return rc == CS_OK ? 0 : failed(cs, "cpg_fd_get", rc);

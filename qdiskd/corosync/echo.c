@@ -44,12 +44,6 @@ void cs_echo_begin(struct cs_echo *p, bool predecessor, bool syncing)
 		cs_echo_new_membership(p);
 }
 
-void cs_echo_inherit(struct cs_echo *p, struct qd_ring_id ring)
-{
-	p->cast = true;
-	p->ring = ring;
-}
-
 void cs_echo_inherit_settled(struct cs_echo *p)
 {
 	p->predecessor_settled = true;
@@ -94,7 +88,7 @@ bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_p
 bool cs_echo_keep_alive(struct cs_echo *p, uint32_t device_timeout_ms, uint64_t now_ms)
 {
 	bool same = qd_ring_id_equal(p->ring, p->vote.ring) &&
-		    (!p->device_timeout_ms || !vote_expired(p, device_timeout_ms, now_ms));
+		    !vote_expired(p, device_timeout_ms, now_ms);
 
 	if (!p->waits || (p->cast && same))
 		return false;

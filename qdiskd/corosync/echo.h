@@ -38,10 +38,9 @@ struct cs_echo {
 	/* The last poll that corosync accepted: whether it was a cast, and whether it was a
 	 * withdrawal that only keeps the device alive while a cast is waiting. */
 	bool cast, keep_alive;
-	struct qd_ring_id ring; /* ring ID of that poll */
-	uint64_t polled_ms;	/* time of that poll */
-	uint32_t
-		device_timeout_ms; /* quorum.device.timeout at that time; 0 if the vote was inherited */
+	struct qd_ring_id ring;	    /* ring ID of that poll */
+	uint64_t polled_ms;	    /* time of that poll */
+	uint32_t device_timeout_ms; /* quorum.device.timeout at that time */
 	/* Messages about votes may be in flight until the echo with this number has returned; 0 if
 	 * none is in flight. */
 	uint64_t in_flight;
@@ -70,13 +69,6 @@ struct cs_echo {
  * @param syncing      true if corosync is in the sync phase, and may deliver those votes after it
  */
 void cs_echo_begin(struct cs_echo *p, bool predecessor, bool syncing);
-
-/**
- * Record that the daemon before a re-exec has cast the vote under `ring`, and that the members have
- * received that cast. The vote may have expired, because its timeout is unknown. Call this after
- * cs_echo_begin().
- */
-void cs_echo_inherit(struct cs_echo *p, struct qd_ring_id ring);
 
 /**
  * Record that cs_echo_settled() was true when the previous connection to corosync ended, and that no

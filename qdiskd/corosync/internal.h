@@ -113,7 +113,6 @@ struct cs {
 	int pid_fd;				/* pidfd of corosync, or -1 */
 
 	/* Used only by the helper thread. */
-	struct qd_ring_id inherited_ring; /* from cs_start(); cleared at the first connection */
 	struct cs_disk disk;
 	struct qd_corosync now; /* corosync's current state */
 	struct cs_updates updates;

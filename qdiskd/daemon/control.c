@@ -481,11 +481,6 @@ static size_t on_fence_tested(const struct request *q)
 
 /* ---- Other requests ---- */
 
-static size_t on_reexec(const struct request *q)
-{
-	return pending_reexec_reply(q->d, q->command->begin, q->text, q->size);
-}
-
 static size_t on_reload(const struct request *q)
 {
 	return reload_reply(q->d, q->command->begin, q->text, q->size);
@@ -550,8 +545,6 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 		  .handler = on_fence_done,
 		  .result = QD_FENCE_FABRIC },
 		{ .word = "fence-tested", .handler = on_fence_tested },
-		{ .word = "reexec", .handler = on_reexec, .begin = true },
-		{ .word = "reexec-wait", .handler = on_reexec },
 		{ .word = "reload", .handler = on_reload, .begin = true },
 		{ .word = "reload-wait", .handler = on_reload },
 		{ .word = "maintenance", .handler = on_maintenance },

@@ -27,7 +27,7 @@ int startup_check_migration(struct daemon *d)
 
 	/* A coordinated restart may use the reserved disk. It may also return to the old disk if
 	 * the change was reverted, because the new disk provides no vote without this node. */
-	if (d->restarted.kind == RESTART_COORDINATED)
+	if (d->restarted.coordinated)
 		return EXIT_OK;
 	if (d->disk.label.reserved)
 		return startup_fail(
@@ -90,7 +90,7 @@ int startup_prepare_migration(struct daemon *d)
 				? "cannot migrate to a disk that a cluster has already used. If the "
 				  "other nodes are using it now, restart qdiskd here; otherwise"
 				: "cannot migrate to a disk that CMAN has labeled;");
-	if (moves && !label->reserved) {
+	if (moves && d->options.reserve && !label->reserved) {
 		label->reserved = true; /* from now on, no node can start on it alone */
 		if (label_write(d) != EXIT_OK)
 			return EXIT_DEVICE;

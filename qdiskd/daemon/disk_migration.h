@@ -19,7 +19,8 @@ int startup_check_migration(struct daemon *d);
 
 /**
  * In qdiskd -n, prepare a restart on behalf of the daemon that runs on d->options.current_uuid. If
- * the configuration names another disk, reserve that disk, so that no node can start on it alone.
+ * the configuration names another disk and d->options.reserve is set, reserve that disk, so that no
+ * node can start on it alone.
  * On success, print the restart request for restart_request_parse(). Return an exit code.
  */
 int startup_prepare_migration(struct daemon *d);

@@ -30,6 +30,7 @@
 #include "process.h"
 #include "reload.h"
 #include "restart_exec.h"
+#include "restart_pending.h"
 #include "runtime.h"
 #include "self_fence.h"
 #include "status_snapshot.h"
@@ -241,10 +242,8 @@ static int parts_open(struct daemon *d)
 	memcpy(disk.uuid, d->disk.label.uuid, sizeof(disk.uuid));
 	(void)snprintf(disk.label, sizeof(disk.label), "%s", d->disk.label.name);
 	if (rc == 0)
-		rc = cs_start(quorum_device_name(d), d->params.timings.interval_ms,
-			      d->restarted.inherited.cast_ms ? d->restarted.inherited.ring
-							     : (struct qd_ring_id){ 0 },
-			      &disk, RUN_DIR "/votes-settled", &d->cs);
+		rc = cs_start(quorum_device_name(d), d->params.timings.interval_ms, &disk,
+			      RUN_DIR "/votes-settled", &d->cs);
 	if (rc != 0)
 		return rc;
 	fence_configure(&d->fence, &d->config, d->params.node_id);
@@ -272,13 +271,6 @@ static int parts_watch(struct daemon *d)
 	if (rc == 0)
 		rc = loop_add(&d->loop, fence_fd(&d->fence), LOOP_LAST, fencing_on_event, d);
 	return rc;
-}
-
-static uint8_t start_reason(const struct daemon *d, bool booted)
-{
-	if (d->restarted.kind == RESTART_REEXEC)
-		return QD_STARTED_REEXEC;
-	return booted ? QD_STARTED_BOOT : QD_STARTED_AGAIN;
 }
 
 int engine_ops_open(struct daemon *d)
@@ -322,7 +314,8 @@ int engine_ops_open(struct daemon *d)
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
-	events_begin(d, "started", start_reason(d, booted), "qdiskd " QD_VERSION " has started");
+	events_begin(d, "started", booted ? QD_STARTED_BOOT : QD_STARTED_AGAIN,
+		     "qdiskd " QD_VERSION " has started");
 	return status_threads_start(&d->status_threads, &d->loop, &d->snapshot,
 				    control_handle_request, d);
 }

@@ -100,11 +100,10 @@ static void on_dry_run_done(void *arg, const struct runner_result *r)
 				 r->now_ms);
 }
 
-static int dry_run_start(struct daemon *d, bool prepare_restart, runner_done_fn done)
+static int dry_run_start(struct daemon *d, const char *const *env, runner_done_fn done)
 {
-	char program[PATH_MAX], leaves[DISCOVER_UUID_MAX + 16] = CURRENT_DISK_VARIABLE "=";
-	const char *file = d->options.config_file, *const env[] = { prepare_restart ? leaves : NULL,
-								    NULL };
+	char program[PATH_MAX];
+	const char *file = d->options.config_file;
 	const struct runner_command c = { .agent = program,
 					  .args = { "-n", file ? "-c" : NULL, file },
 					  .env = env,
@@ -112,18 +111,21 @@ static int dry_run_start(struct daemon *d, bool prepare_restart, runner_done_fn 
 					  .keep_output = true,
 					  .done = done,
 					  .arg = d };
-	uint8_t identity[QD_UUID_LEN];
 
 	installed_program_path(program);
-	qd_label_identity(&d->disk.label, identity);
-	discover_uuid_text(identity, leaves + strlen(leaves));
 	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 
-int startup_monitor_dry_run(struct daemon *d, bool prepare_restart, dry_run_done_fn done)
+int startup_monitor_dry_run(struct daemon *d, bool reserve, dry_run_done_fn done)
 {
+	char current[DISCOVER_UUID_MAX + 16] = CURRENT_DISK_VARIABLE "=";
+	const char *const env[] = { current, reserve ? RESERVE_VARIABLE "=1" : NULL, NULL };
+	uint8_t identity[QD_UUID_LEN];
+
+	qd_label_identity(&d->disk.label, identity);
+	discover_uuid_text(identity, current + strlen(current));
 	d->startup_monitor.dry_run_done = done;
-	return dry_run_start(d, prepare_restart, on_requested_dry_run_done);
+	return dry_run_start(d, env, on_requested_dry_run_done);
 }
 
 /* Report failed paths separately, because they neither affect quorum yet nor prevent a start. */
@@ -173,7 +175,7 @@ void startup_monitor_tick(struct daemon *d, bool config_changing)
 	n->due_ms = now_ms + EVERY_MS;
 	/* Do not add another process while an earlier one is still stuck on a dead disk. */
 	if (runner_reap_strays(&d->runner) == 0) {
-		n->running = dry_run_start(d, /* prepare_restart */ false, on_dry_run_done) >= 0;
+		n->running = dry_run_start(d, /* env */ NULL, on_dry_run_done) >= 0;
 		paths_check(d);
 	}
 }

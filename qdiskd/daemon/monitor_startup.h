@@ -33,13 +33,14 @@ struct startup_monitor {
 void startup_monitor_tick(struct daemon *d, bool config_changing);
 
 /**
- * Run the installed program with -n and this daemon's configuration file, in the background. The
- * caller may have only one such run at a time, and can cancel it with runner_cancel().
+ * Run the installed program with -n in the background, to find the quorum disk that the
+ * configuration file now names; see startup_prepare_migration(). The caller may have only one such
+ * run at a time, and can cancel it with runner_cancel().
  *
- * @param prepare_restart  true to let the program reserve a newly configured quorum disk
- * @param done             called from the main loop when the run has ended, unless it was canceled
+ * @param reserve  true to let the program reserve that disk if it is a new one
+ * @param done     called from the main loop when the run has ended, unless it was canceled
  * @return the runner's slot, or negative errno
  */
-int startup_monitor_dry_run(struct daemon *d, bool prepare_restart, dry_run_done_fn done);
+int startup_monitor_dry_run(struct daemon *d, bool reserve, dry_run_done_fn done);
 
 #endif

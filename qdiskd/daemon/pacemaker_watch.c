@@ -78,7 +78,7 @@ static void missing_watch_log(struct pacemaker_watch *w)
 	w->missing_logged = true;
 	log_line(LOG_WARNING,
 		 "changes of Pacemaker's settings are noticed only every %u s, because " CIB_DIR
-		 " is not being watched; run 'qdisk-tool reexec', and if this message returns, "
+		 " is not being watched; restart qdiskd, and if this message returns, "
 		 "raise the limits in fs.inotify",
 		 IDLE_PERIOD_MS / 1000);
 }

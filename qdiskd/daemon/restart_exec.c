@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Replace this process with a new instance of the installed program. All restarts go through this
- * file. One environment variable passes the reason and the inherited state. A new configuration
- * thus gets an ordinary startup, with no leftover state and with full privileges, and the process
- * ID stays the same.
+ * Replace this process with a new instance of the installed program, to complete a coordinated
+ * restart. One environment variable passes the state that survives. The new configuration thus gets
+ * an ordinary startup, with no leftover state and with full privileges, and the process ID stays
+ * the same.
  *
  * A service that keeps failing to start also retries in this way. See qdiskd(8), "EXIT STATUS".
  */
@@ -29,19 +29,16 @@
 #include "system/file.h"
 
 /* Its format must stay compatible between versions. */
-#define VARIABLE    "QDISKD_HERITAGE"
+#define VARIABLE    "QDISKD_RESTARTED"
 #define TRY_EVERY_S 5u
 #define RECENT_S    60 /* an older record of failed starts is ignored */
 
 void restart_exec(struct daemon *d, const struct restart *next)
 {
-	const struct qd_reexec_state *h = &next->inherited;
-	char text[256];
+	char text[64];
 
-	(void)snprintf(text, sizeof(text), "%" PRIx64 " %u %" PRIu64 " %" PRIu64 " %" PRIu64 " %u",
-		       h->incarnation, h->ring.node_id, h->ring.seq, h->cast_ms,
-		       h->sole_master_until_ms, (unsigned)next->kind);
-	if (setenv(VARIABLE, text, 1) == 0)
+	(void)snprintf(text, sizeof(text), "%u %" PRIu64, next->ring.node_id, next->ring.seq);
+	if (!next->coordinated || setenv(VARIABLE, text, 1) == 0)
 		process_exec(&d->process, d->log_started);
 	_exit(EXIT_DEVICE); /* the service manager will start a new daemon */
 }
@@ -49,17 +46,13 @@ void restart_exec(struct daemon *d, const struct restart *next)
 void restart_load_state(struct daemon *d)
 {
 	struct refused_start *r = &d->refused_start;
-	struct qd_reexec_state h = { 0 };
-	unsigned kind = RESTART_NONE;
+	struct qd_ring_id ring = { 0 };
 	const char *given = getenv(VARIABLE);
 	char text[128];
 	struct stat st;
 
-	if (given &&
-	    sscanf(given, "%" SCNx64 " %u %" SCNu64 " %" SCNu64 " %" SCNu64 " %u", &h.incarnation,
-		   &h.ring.node_id, &h.ring.seq, &h.cast_ms, &h.sole_master_until_ms, &kind) == 6 &&
-	    kind <= RESTART_REEXEC)
-		d->restarted = (struct restart){ .kind = kind, .inherited = h };
+	if (given && sscanf(given, "%u %" SCNu64, &ring.node_id, &ring.seq) == 2)
+		d->restarted = (struct restart){ .coordinated = true, .ring = ring };
 	(void)unsetenv(VARIABLE);
 
 	/* Only the starts of the service form a series of failed starts. */
@@ -76,21 +69,18 @@ void restart_load_state(struct daemon *d)
 
 void restart_inherit(struct daemon *d)
 {
-	const struct restart *r = &d->restarted;
+	struct qd_restart_request request = { 0 };
+
+	if (!d->restarted.coordinated)
+		return;
 
 	/* Keep advertising the request: on the same disk, a slower peer may not have read it
 	 * yet. */
-	if (r->kind == RESTART_COORDINATED) {
-		struct qd_restart_request request = { 0 };
+	request.digest = qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d));
+	qd_engine_set_restart_request(&d->engine, &request);
 
-		request.digest =
-			qd_restart_request_digest(d->disk.label.uuid, quorum_device_name(d));
-		qd_engine_set_restart_request(&d->engine, &request);
-	}
-	if (r->kind == RESTART_REEXEC)
-		qd_engine_reexec_restore(&d->engine, &r->inherited);
-	else /* a slot on another disk cannot show that corosync was already running */
-		qd_engine_set_past_ring(&d->engine, r->inherited.ring);
+	/* A slot on another disk cannot show that corosync was already running. */
+	qd_engine_set_past_ring(&d->engine, d->restarted.ring);
 }
 
 /* ---- Failed starts ---- */
@@ -135,7 +125,7 @@ int restart_finish_startup(struct daemon *d, int rc)
 	if (rc == EXIT_OK || !process_is_service())
 		return rc;
 	failure_record(d, now_s);
-	if (!since_s && d->restarted.kind == RESTART_NONE)
+	if (!since_s && !d->restarted.coordinated)
 		return rc; /* report the first failure to the caller of systemctl */
 	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=cannot start yet: %s",
 		       d->startup_message);

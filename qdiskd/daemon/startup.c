@@ -244,9 +244,7 @@ static int disk_check(struct daemon *d)
 	return EXIT_OK;
 }
 
-/* Refuse a device on which the nodes would not see each other's writes. A daemon that has
- * re-executed itself is already part of a running cluster, so it reports the problem and
- * continues. */
+/* Refuse a device on which the nodes would not see each other's writes. */
 static int disk_kind_check(struct daemon *d, dev_t rdev)
 {
 	const enum check_kind kind = device_kind(rdev);
@@ -255,7 +253,7 @@ static int disk_kind_check(struct daemon *d, dev_t rdev)
 		return EXIT_OK;
 	startup_log(d, "%s is %s; %s", d->disk.path, check_kind_problem(kind),
 		    check_kind_remedy(kind));
-	return d->restarted.kind == RESTART_NONE ? EXIT_DEVICE : EXIT_OK;
+	return EXIT_DEVICE;
 }
 
 static int block_device_open(struct daemon *d, const struct discover_probe *probe)
@@ -266,8 +264,7 @@ static int block_device_open(struct daemon *d, const struct discover_probe *prob
 	if (rc != EXIT_OK)
 		return rc;
 	rc = device_open(d->disk.path,
-			 d->options.dry_run && !d->options.current_uuid ? DEVICE_READ
-									: DEVICE_WRITE,
+			 d->options.dry_run && !d->options.reserve ? DEVICE_READ : DEVICE_WRITE,
 			 &d->disk.device);
 	if (rc != 0)
 		return startup_fail(d, EXIT_DEVICE, "Failed to open: %s", device_error(-rc));

@@ -129,8 +129,6 @@ int startup_check_duplicate_id(struct daemon *d)
 
 	(void)node_slots_read(d->disk.path, qd_label_capacity(&d->disk.label), &now);
 	check_peers_without_timings(d, &now);
-	if (d->restarted.kind == RESTART_REEXEC)
-		return EXIT_OK; /* the daemon before the re-exec has checked this */
 	active = active_nodes(~d->params.nodes | qd_bit(d->params.node_id), NULL, &now);
 	wait_ms = MAX(3 * d->params.timings.interval_ms,
 		      node_slots_watch_ms(&now, active & ~qd_bit(d->params.node_id)));

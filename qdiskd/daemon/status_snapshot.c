@@ -15,6 +15,7 @@
 #include "context.h"
 #include "daemon.h"
 #include "reload.h"
+#include "restart_pending.h"
 #include "status_thread.h"
 
 /* Record the program's inode, so that tools can tell if an upgrade has replaced the file. */
@@ -288,10 +289,12 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 static void restart_fill(struct daemon *d)
 {
 	struct status_snapshot *s = &d->snapshot;
+	const bool waits = d->pending.phase == PENDING_WAITING;
 
-	s->restart[0] = '\0';
-	if (d->pending.phase == PENDING_WAITING && d->pending.next.kind != RESTART_REEXEC)
-		(void)snprintf(s->restart, sizeof(s->restart), "%s", d->pending.setting);
+	(void)snprintf(s->restart, sizeof(s->restart), "%s",
+		       waits ? d->pending.setting : d->reload.restart_required);
+	s->restart_required = !waits && s->restart[0];
+	s->restart_risk = reload_restart_risk(d);
 	s->restart_awaits = pending_awaited(d);
 	s->two_node = d->cs_config.two_node && strcmp(d->cs_config.model, "qdisk") == 0;
 	if (strcmp(s->reject_reason, d->reload.reject_reason) != 0)

@@ -91,8 +91,8 @@ static void *serve_control(void *arg)
  * likes: a TCP socket with SO_LINGER waits for its unsent data. Linux before 6.16 cannot reject
  * descriptors, so the thread takes two precautions:
  *
- *  - It has a private descriptor table. Neither a child of the main loop nor a re-exec of the
- *    daemon ever holds a public connection, so they never close one.
+ *  - It has a private descriptor table. Neither a child of the main loop nor the daemon's
+ *    successor ever holds a public connection, so they never close one.
  *  - A timer sends it signals while it serves clients. A signal ends the kernel's wait. */
 
 static size_t refuse(void *arg, const char *request, bool root, char *ret_text, size_t size)

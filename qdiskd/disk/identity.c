@@ -98,8 +98,8 @@ int disk_identity_read(const char *path, struct disk_identity *ret_known)
 }
 
 /*
- * The file is not synced, because a daemon that keeps its vote across a restart cannot wait for a
- * busy local disk. If a power failure leaves the file empty, no disk is remembered.
+ * The file is not synced, because the node has no quorum disk vote during a restart, and a busy
+ * local disk must not prolong that. If a power failure leaves the file empty, no disk is remembered.
  */
 int disk_identity_write(const char *path, const struct disk_identity *k)
 {

@@ -480,16 +480,3 @@ void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)
 {
 	qd_guard_set_past_ring(&e->state.guard, ring);
 }
-
-void qd_engine_reexec_restore(struct qd_engine *e, const struct qd_reexec_state *saved)
-{
-	qd_reexec_restore(&e->state, saved);
-	e->cast_ms = saved->cast_ms;
-}
-
-struct qd_reexec_state qd_engine_reexec_save(struct qd_engine *e)
-{
-	assert(qd_engine_idle(e));
-	e->ended = true;
-	return qd_reexec_save(&e->state, e->cast_ms);
-}

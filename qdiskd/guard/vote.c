@@ -22,31 +22,6 @@ static bool answered(const struct qd_guard *g)
 	return qd_ring_id_equal(g->vote.ring, g->cs.ring);
 }
 
-/* ---- Re-exec ---- */
-
-void qd_guard_inherit_vote(struct qd_guard *g, const struct qd_params *p, struct qd_ring_id ring,
-			   uint64_t cast_ms)
-{
-	g->vote.ring = ring;
-	g->vote.cast = cast_ms != 0;
-	g->vote.good_until_ms = cast_ms ? cast_ms + p->device_timeout_ms : 0;
-}
-
-/* Take over the grant from before a re-exec, on connecting to corosync. A new check could refuse it
- * because of a dead node's mark, whose expiry this program has not observed. */
-static void grant_inherit(struct qd_guard *g, uint64_t now_ms)
-{
-	/* This daemon has voted itself, or corosync has moved on. */
-	if (g->vote.seq || !answered(g))
-		return;
-
-	/* The mark may have been cleared, or the vote has expired. */
-	if (!g->counted.any || now_ms >= g->vote.good_until_ms)
-		return;
-	g->grant.given = true;
-	g->grant.until_ms = max_of(g->grant.until_ms, g->vote.good_until_ms);
-}
-
 /* ---- Release ---- */
 
 /* Return true if corosync has accepted the last vote, and that was a withdrawal. */
@@ -111,8 +86,6 @@ void qd_guard_observe_corosync(struct qd_guard *g, const struct qd_params *p,
 		g->grant.given = g->grant.alone;
 	}
 	g->cs = *cs;
-	if (reconnected && cs->connected)
-		grant_inherit(g, now_ms);
 	if (!cs->syncing)
 		g->process.met |= cs->members;
 
@@ -294,8 +267,7 @@ static enum qd_guard_verdict cast_pass(struct qd_guard *g, const struct qd_param
 enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params *p,
 				      const struct qd_guard_request *request, uint64_t now_ms)
 {
-	/* The vote from before a re-exec is left alone. It expires unless it is renewed. */
-	const bool stands = g->vote.seq && g->vote.cast && answered(g);
+	const bool stands = g->vote.cast && answered(g);
 	bool barred, casts;
 	enum qd_guard_verdict kill;
 

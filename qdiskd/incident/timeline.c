@@ -406,7 +406,7 @@ bool event_is(const struct timeline_event *e, const char *names)
 
 bool event_is_new_daemon(const struct timeline_event *e)
 {
-	return event_is(e, "started ") && e->data.detail.reason != QD_STARTED_REEXEC;
+	return event_is(e, "started ");
 }
 
 uint64_t timeline_event_start_ms(const struct timeline_event *e)

@@ -81,7 +81,7 @@ void timeline_finish(struct timeline *timeline, uint64_t now_ms, qd_mask running
 /** Return true if the event has one of these names, each of which is followed by a space. */
 bool event_is(const struct timeline_event *event, const char *names);
 
-/** Return true if the event is the start of a daemon, other than by a re-exec. */
+/** Return true if the event is the start of a daemon. */
 bool event_is_new_daemon(const struct timeline_event *event);
 
 /** The size of the buffer for timeline_node_names(). */

@@ -136,8 +136,10 @@ static void outsiders_may_pet(struct qd_state *s, uint64_t now_ms)
 		peer_mut(s, id)->last_possible_pet_ms = now_ms + s->longest_heartbeat_timeout_ms;
 }
 
-void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
-		   uint32_t predecessor)
+/* Assume the master role. The caller has checked that this is safe. `predecessor` is the master that
+ * handed the role over, or 0; it is only for the log message. */
+static void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
+			  uint32_t predecessor)
 {
 	logmsg_add(out, predecessor ? QD_LOGMSG_TAKEOVER : QD_LOGMSG_MASTER, predecessor, 0, 0);
 	drop_bid_and_ack(s);

@@ -61,7 +61,6 @@ static void verdict_apply(struct qd_state *s, enum qd_guard_verdict verdict, str
 		a->vote.ring = vote->ring;
 		a->vote.cast = vote->cast;
 		a->vote.good_until_ms = vote->good_until_ms;
-		s->reexec.cast_ms = 0;
 		break;
 	case QD_GUARD_KILL_EXPIRED:
 		kill_local_corosync(s, QD_LOGMSG_EXPIRED_VOTE, out);

@@ -246,14 +246,6 @@ void masters_find(struct qd_state *s, struct qd_actions *out);
 /** Run the election for one cycle, after the peers have been updated. */
 void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/**
- * Assume the master role. The caller has checked that this is safe.
- *
- * @param predecessor the master that handed the role over, or 0; only for the log message
- */
-void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
-		   uint32_t predecessor);
-
 /** Drop this node's bid and ack without logging. This does not withdraw the vote. */
 void drop_bid_and_ack(struct qd_state *s);
 
@@ -467,13 +459,6 @@ void outage_reset(struct qd_state *s);
 
 /** Return the QD_EXT_* flags that publish the outage state in this node's status block. */
 uint32_t outage_flags(const struct qd_state *s);
-
-/* ---- qdiskd/protocol/reexec.c ---- */
-/** Return true if the vote that was cast before a re-exec still counts and may be held. */
-bool reexec_holds_vote(const struct qd_state *s, uint64_t now_ms);
-
-/** After a re-exec, let a master that was alone resume its role without an election. */
-void reexec_resume_master(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/failure_detector.c ---- */
 /**

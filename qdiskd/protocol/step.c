@@ -371,7 +371,6 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 		split_disk_update(s, in->now_ms, out);
 		detect_failures(s, in->now_ms, out);
 	}
-	reexec_resume_master(s, in->now_ms, out);
 	rank_step(s, in->now_ms, out);
 	partition_step(s, in, out);
 	elect_step(s, in, out);

@@ -283,12 +283,11 @@ static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 /* Return true while the vote may be held, that is, neither renewed nor withdrawn. This is not a
  * pure test: the first call starts the hold, and each call schedules a wake-up for its end.
  *
- * The hold ends one interval before device_timeout. After a re-exec, the time counts from the old
- * program's cast. */
+ * The hold ends one interval before device_timeout. */
 static bool try_hold_vote(struct qd_state *s, uint64_t now_ms)
 {
 	if (s->vote.hold_since_ms == 0)
-		s->vote.hold_since_ms = s->reexec.cast_ms ? s->reexec.cast_ms : now_ms;
+		s->vote.hold_since_ms = now_ms;
 	return !check_deadline(s,
 			       s->vote.hold_since_ms + s->params.device_timeout_ms -
 				       s->params.timings.interval_ms,
@@ -305,14 +304,8 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	const bool due = cast_is_due(s, in) || survivor_votes(s, in);
 	bool eligible;
 
-	if (forbidden(s, in->now_ms, reason)) {
-		/* A daemon that is only starting may hold the vote that it inherited through a
-		 * re-exec. */
-		if (*reason == QD_REASON_STARTING && reexec_holds_vote(s, in->now_ms) &&
-		    try_hold_vote(s, in->now_ms))
-			return QD_VOTE_HELD;
+	if (forbidden(s, in->now_ms, reason))
 		return QD_VOTE_WITHDRAWN;
-	}
 	eligible = may_vote(s, in->now_ms, reason);
 	if (eligible)
 		s->vote.hold_since_ms = 0;
@@ -335,9 +328,6 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 		*reason = QD_REASON_ELECTION;
 		return QD_VOTE_HELD;
 	}
-	if (*reason == QD_REASON_NOT_IN_QUORATE_SET && reexec_holds_vote(s, in->now_ms) &&
-	    try_hold_vote(s, in->now_ms))
-		return QD_VOTE_HELD; /* re-exec: the master has yet to see this node running */
 
 	/* An eligible node also gets here if it has not cast the vote in this membership and has
 	 * no grant yet. `reason` is then still QD_REASON_NOT_IN_QUORATE_SET, although

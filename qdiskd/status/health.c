@@ -730,7 +730,13 @@ static void find_restart(struct problem_search *f)
 		names[0] = '\0';
 		add_nodes(names, sizeof(names), s, s->restart_awaits);
 	}
-	if (s->restart[0])
+	if (s->restart_required)
+		add_problem(
+			f, WARNING,
+			"run 'systemctl restart qdiskd' while all nodes are running and have the "
+			"disk; if the watchdog has nowayout set, reboot this node instead",
+			"restart required to apply %s", s->restart);
+	else if (s->restart[0])
 		add_problem(
 			f, WARNING,
 			s->restart_awaits

@@ -320,10 +320,12 @@ static void put_daemon(struct out *o, const struct status_snapshot *s)
 		put_open(o, "restart", '{');
 		put_text(o, "changes", s->restart, TEXT_MAX_BYTES);
 		put_mask(o, "awaits", s->restart_awaits);
+		put_flag(o, "required", s->restart_required);
 		put_close(o, '}');
 	} else {
 		put_null(o, "restart");
 	}
+	put_text_or_null(o, "restart_risk", s->restart_risk ? s->restart_risk : "", NAME_MAX_BYTES);
 	put_number(o, "maintenance_s", s->maintenance_s);
 }
 

@@ -191,6 +191,8 @@ struct status_snapshot {
 	char differs[QD_FINDING_LEN];	      /* settings that differ on other nodes; "" if none */
 	char restart[80];	/* the changed setting for which a restart is pending; "" if none */
 	qd_mask restart_awaits; /* nodes that have not requested that restart yet */
+	bool restart_required;	/* that restart is left to the administrator */
+	const char *restart_risk; /* static text: why an unattended restart is unsafe; or NULL */
 	struct status_storage storage;
 	struct survey pacemaker;
 	uint64_t pacemaker_ms; /* when that survey ended */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The commands of qdisk-tool that send control requests to qdiskd: reload, reexec, maintenance
- * and fence-ack.
+ * The commands of qdisk-tool that send control requests to qdiskd: reload, maintenance and
+ * fence-ack.
  */
 #include "options.h"
 
@@ -119,7 +119,7 @@ int cmd_reload(const struct options *o)
 			break;
 		clock_pause(POLL_INTERVAL_MS);
 		/*
-		 * qdiskd exits or restarts if the change cannot be applied live or removes the
+		 * qdiskd restarts if the change replaces the disk, and exits if it removes the
 		 * disk.
 		 */
 		if (ask_quietly(o->socket, "reload-wait", reply) < 0)
@@ -130,6 +130,8 @@ int cmd_reload(const struct options *o)
 	}
 	if (begins(reply, "done"))
 		return TOOL_OK;
+	if (begins(reply, "partial ")) /* a restart is required */
+		return print_message(stdout, "reload", reply + strlen("partial "), TOOL_OK);
 	if (begins(reply, "waits "))
 		return print_message(stdout, "reload", reply, TOOL_OK);
 	return print_message(
@@ -138,38 +140,6 @@ int cmd_reload(const struct options *o)
 			? "qdiskd has not finished reloading after a minute; see its log"
 			: reply,
 		TOOL_NO);
-}
-
-/* ---- reexec ---- */
-
-int cmd_reexec(const struct options *o)
-{
-	char reply[REPLY_MAX];
-	int r = 0, code = ask(o->socket, "reexec-wait", reply); /* does qdiskd answer? */
-
-	if (code == TOOL_OK)
-		code = cmd_reload(o); /* the new program starts with the active configuration */
-	if (code == TOOL_OK)
-		code = ask(o->socket, "reexec", reply);
-	/* Wait until the new program is running. Requests may briefly fail during the re-exec. */
-	for (unsigned ms = 0; code == TOOL_OK && ms < 120000 && (r < 0 || begins(reply, "runs "));
-	     ms += POLL_INTERVAL_MS) {
-		clock_pause(POLL_INTERVAL_MS);
-		r = ask_quietly(o->socket, "reexec-wait", reply);
-	}
-	if (code != TOOL_OK)
-		return code;
-	if (r < 0)
-		return print_message(stderr, "reexec", tool_ask_error(r), TOOL_COROSYNC);
-	if (!begins(reply, "done "))
-		return print_message(stderr, "reexec",
-				     begins(reply, "runs ")
-					     ? "the re-exec has not finished after two minutes, or "
-					       "there is no master; run 'qdisk-tool status'"
-					     : reply,
-				     TOOL_NO);
-	(void)printf("qdiskd %s is now running.\n", reply + strlen("done "));
-	return TOOL_OK;
 }
 
 /* ---- maintenance ---- */

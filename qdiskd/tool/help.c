@@ -32,7 +32,6 @@ static const char overview_help[] =
 	"  set          change settings on all nodes\n"
 	"  remove-node  remove a node from the cluster\n"
 	"  reload       make qdiskd reload its configuration\n"
-	"  reexec       switch qdiskd to the installed version after an upgrade\n"
 	"  maintenance  suspend evictions during planned work\n"
 	"  fence-ack    confirm that a node is powered off (manual fencing)\n"
 	"\n"
@@ -119,13 +118,7 @@ static const char reload_help[] =
 	"Make qdiskd on this node reload its configuration, and wait for the result.\n"
 	"If qdiskd rejects the new configuration, the old one stays in effect, and the\n"
 	"command prints the reason and exits with status 1. Run it on every node.\n"
-	"\n" SOCKET_OPTION;
-
-static const char reexec_help[] =
-	"usage: qdisk-tool reexec\n"
-	"\n"
-	"After an upgrade, replace the running qdiskd with the installed version. The\n"
-	"node keeps the quorum disk vote. Run the command on one node at a time.\n"
+	"If a setting takes effect only at the next start, it prints \"restart required\".\n"
 	"\n" SOCKET_OPTION;
 
 static const char maintenance_help[] =
@@ -156,15 +149,10 @@ static const char fence_ack_help[] =
 static const struct {
 	const char *command, *text;
 } helps[] = {
-	{ "status", status_help },
-	{ "why", why_help },
-	{ "check", check_help },
-	{ "test-disk", test_disk_help },
-	{ "test-fence", test_fence_help },
-	{ "metrics", metrics_help },
-	{ "reload", reload_help },
-	{ "reexec", reexec_help },
-	{ "maintenance", maintenance_help },
+	{ "status", status_help },	   { "why", why_help },
+	{ "check", check_help },	   { "test-disk", test_disk_help },
+	{ "test-fence", test_fence_help }, { "metrics", metrics_help },
+	{ "reload", reload_help },	   { "maintenance", maintenance_help },
 	{ "fence-ack", fence_ack_help },
 };
 

@@ -132,7 +132,6 @@ const struct command commands[] = {
 	{ "maintenance", "", 1, 2, cmd_maintenance, "specify a duration such as 30m, or 'end'",
 	  NULL },
 	{ "reload", "", 0, 0, cmd_reload, NULL, NULL },
-	{ "reexec", "", 0, 0, cmd_reexec, NULL, NULL },
 	{ .name = NULL },
 };
 

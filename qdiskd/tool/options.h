@@ -55,12 +55,6 @@ const struct command *command_find(const char *name);
 int cmd_reload(const struct options *o);
 
 /**
- * Reload the configuration, and then make qdiskd re-exec the installed program. Waits up to about
- * two more minutes for the new program to run.
- */
-int cmd_reexec(const struct options *o);
-
-/**
  * Start or end a maintenance window, and wait up to about ten seconds for the other nodes to read
  * it. The first operand is a duration such as "30m", or "end". The optional second one is the
  * reason.

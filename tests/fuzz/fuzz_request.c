@@ -23,9 +23,7 @@ static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t inc
 			enum qd_fence_result result);
 #define qd_engine_maintenance stub_maintenance
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
-#define pending_reexec_reply stub_restart
-#define reload_reply	     stub_reload
-static size_t stub_restart(struct daemon *daemon, bool begin, char *text, size_t size);
+#define reload_reply stub_reload
 static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size);
 #include "daemon/control.c"
 
@@ -33,16 +31,11 @@ static struct daemon d;
 static bool by_root, pacemaker_waits_for_others;
 static unsigned count;
 
-static size_t stub_restart(struct daemon *daemon, bool begin, char *text, size_t size)
+static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size)
 {
 	(void)daemon, (void)begin;
 	MUST(by_root);
 	return request_reply(text, size, "runs", "");
-}
-
-static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size)
-{
-	return stub_restart(daemon, begin, text, size);
 }
 
 static void begun(uint32_t node_id)
@@ -196,8 +189,6 @@ static bool is_known_request(const char *request)
 						"fence-missing",
 						"fence-done",
 						"fence-ack",
-						"reexec",
-						"reexec-wait",
 						"reload",
 						"reload-wait",
 						"maintenance",

@@ -161,9 +161,9 @@ daemon_state_uses() {
 }
 
 # cycles: read dependencies between files, and print the modules of each cycle on one line. A module
-# is a source file and the header of the same name. restart_pending.c is a part of the module reload.
+# is a source file and the header of the same name.
 cycles() {
-	sed -E 's|[^ ]*/||g; s/\.[cho]\>//g; s/\<restart_pending\>/reload/g' | sort -u | tsort 2>&1 >/dev/null |
+	sed -E 's|[^ ]*/||g; s/\.[cho]\>//g' | sort -u | tsort 2>&1 >/dev/null |
 		awk '/loop/ { if (line) print line; line = "cycle:"; next } { line = line " " $NF } END { if (line) print line }'
 }
 

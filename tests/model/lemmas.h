@@ -269,62 +269,6 @@ static void lemma_exit(void)
 		EXPECT(outlives, view_needs_disk() && unsettled);
 }
 
-/* Return the guard of the program after a re-exec, before it has connected to corosync. */
-static struct qd_guard *guard_after_reexec(struct qd_ring_id ring)
-{
-	static struct qd_guard guard;
-
-	qd_guard_init(&guard, PARAMS, NODE.now_ms);
-	qd_guard_inherit_vote(&guard, PARAMS, ring, SPEC.cast ? NODE.now_ms : 0);
-	return &guard;
-}
-
-static bool granted_after(struct qd_guard *guard, const struct qd_corosync *cs, uint64_t now_ms)
-{
-	observe(guard, cs, now_ms);
-	return guard->grant.given;
-}
-
-/* The grant from before a re-exec does not pass to another membership, to another corosync process,
- * to a snapshot without a connection, or to the time after the vote has expired. */
-static void expect_no_grant_elsewhere(const struct qd_corosync *cs)
-{
-	const struct qd_corosync exited = { .process_exited = true };
-	struct qd_corosync unconnected = *cs;
-	struct qd_guard *guard = guard_after_reexec(cs->ring);
-
-	unconnected.connected = false;
-	observe(guard, &exited, NODE.now_ms);
-	EXPECT(granted_after(guard, cs, NODE.now_ms), false);
-	EXPECT(granted_after(guard_after_reexec(other_ring), cs, NODE.now_ms), false);
-	EXPECT(granted_after(guard_after_reexec(cs->ring), &unconnected, NODE.now_ms), false);
-	EXPECT(granted_after(guard_after_reexec(cs->ring), cs, NODE.now_ms + TICK_MS), false);
-}
-
-/* A re-exec beside a settled corosync keeps the vote, its grant and its view, and creates none. The
- * grant ends for good if the slot turns out not to have a mark for this membership. */
-static void lemma_reexec(void)
-{
-	struct qd_corosync cs = GUARD->cs;
-	struct qd_guard *guard;
-	struct qd_slot slot;
-
-	if (SPEC_CS.syncing || SPEC_CS.stalled || SPEC_CS.in_flight || !SPEC.answered)
-		return;
-	cs.polled_seq = 0;
-	cs.polled_accepted = cs.polled_cast = false;
-	expect_no_grant_elsewhere(&cs);
-	guard = guard_after_reexec(cs.ring);
-	observe(guard, &cs, NODE.now_ms);
-	EXPECT(qd_guard_granted(guard, NODE.now_ms), SPEC.cast);
-	EXPECT(counted_of(guard), SPEC.cast ? SPEC.counted : 0);
-	EXPECT(decide_on(guard, QD_GUARD_LEAVE_UNCHANGED, NODE.now_ms), LEAVE);
-	new_block_build(1u << NEXT, &slot);
-	read_one(guard, now.i, &slot, NODE.now_ms);
-	if (!qd_has(cs.members, NEXT + 1u))
-		EXPECT(granted_after(guard, &cs, NODE.now_ms), false);
-}
-
 /* ---- Outage mode ---- */
 
 /* A grant from outage mode replaces the one from the disk, and overrides nothing else. The cast is
@@ -549,7 +493,6 @@ static void lemmas_check(void)
 		lemma_late_cast_confirmed,
 		lemma_late_stale_cast,
 		lemma_exit,
-		lemma_reexec,
 		lemma_outage_grant,
 		lemma_repeated_block,
 		lemma_configured_quorum,

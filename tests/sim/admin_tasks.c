@@ -235,8 +235,8 @@ static void node_applies_task(struct sim_world *w, struct sim_node *n,
 		sim_fault_later(w, n, (enum sim_fault)event->arg, 500000);
 	else if (out && n == spare)
 		return;
-	else if (event->arg == SIM_F_TASK_REEXEC)
-		(void)sim_reexec(n);
+	else if (event->arg == SIM_F_TASK_UPGRADE)
+		sim_upgrade(n);
 	else
 		node_loads(w, n);
 	if (!out && w->conf.disabled >> n->index & 1) {
@@ -257,8 +257,7 @@ static void disk_heal(struct sim_world *w)
 
 		runs[w->node[i].disk] |= w->node[i].running;
 		leaves |=
-			w->node[i].leaving || (w->node[i].running && p->phase == PENDING_STOPPING &&
-					       p->next.kind == RESTART_COORDINATED);
+			w->node[i].leaving || (w->node[i].running && p->phase == PENDING_STOPPING);
 	}
 	w->conf.disk = moved(w) || leaves || (runs[1] && !runs[0]);
 	if (!runs[1] && !leaves && !(runs[0] && w->conf.disk))
@@ -403,7 +402,7 @@ const struct sim_fault_row sim_tasks[SIM_F_COUNT] = {
 	[SIM_F_TASK_REMOVE_NODE] = { "a node less", remove_node, node_applies_task },
 	[SIM_F_TASK_DISK] = { "another disk", disk, node_applies_task },
 	[SIM_F_TASK_PATH] = { "another path", path, node_applies_task },
-	[SIM_F_TASK_REEXEC] = { "reexec", program, node_applies_task },
+	[SIM_F_TASK_UPGRADE] = { "upgrade", program, node_applies_task },
 	[SIM_F_TASK_WATCHDOG] = { "another watchdog", watchdog, node_applies_task },
 	[SIM_F_TASK_REMOVE_DISK] = { "disk removed or added again", toggle_disk_removed,
 				     node_applies_task },

@@ -115,9 +115,6 @@ void sim_cs_thread_connect(struct sim_world *w, struct sim_node *n)
 			      n->co.announced_ring.seq != n->co.reported_seq);
 		if (n->votes_settled)
 			cs_echo_inherit_settled(&n->cs_thread.echo);
-		if (n->co.registered && n->cs_thread.inherited.cast_ms)
-			cs_echo_inherit(&n->cs_thread.echo, n->cs_thread.inherited.ring);
-		n->cs_thread.inherited.cast_ms = 0;
 		sim_cpg_begin(n);
 	}
 	n->cs_thread.cs.connected = true;

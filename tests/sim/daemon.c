@@ -23,7 +23,7 @@
 #include "daemon/startup.h"
 #include "daemon/startup_disk.h"
 
-#define REEXEC_ENV "QDISKD_HERITAGE" /* must match qdiskd/daemon/restart_exec.c */
+#define RESTART_ENV "QDISKD_RESTARTED" /* must match qdiskd/daemon/restart_exec.c */
 
 /* Events for the main loop: the argument of SIM_EV_MAIN. */
 enum { READ, STARTUP_CHECKED, HANGUP, CS_CONFIG };
@@ -304,11 +304,11 @@ static bool programs_hang(const struct sim_node *n)
 	return n->world->now < n->file_server_down_until && !n->file.status_file[0];
 }
 
-int startup_monitor_dry_run(struct daemon *d, bool moves, dry_run_done_fn done)
+int startup_monitor_dry_run(struct daemon *d, bool reserve, dry_run_done_fn done)
 {
 	d->startup_monitor.dry_run_done = done;
 	sim_self->startup_check_running = true;
-	sim_self->startup_check_migrates = moves;
+	sim_self->startup_check_reserves = reserve;
 	later(sim_self, STARTUP_CHECKED, 5000, 100000);
 	return 0;
 }
@@ -344,14 +344,13 @@ static int start(struct daemon *d, bool check_only)
 	d->cs_config = sim_self->cs_config;
 	config_copy(&d->config, &sim_self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
-	if (check_only && rc == EXIT_OK && d->options.current_uuid)
+	if (check_only && rc == EXIT_OK)
 		rc = startup_prepare_migration(d);
 	if (!check_only && rc == EXIT_OK)
 		rc = startup_check_migration(d);
 	if (!check_only && rc == EXIT_OK)
 		rc = startup_claim_disk(d);
-	if (!check_only && rc == EXIT_OK && d->restarted.kind != RESTART_REEXEC &&
-	    unlisted_node_runs(d))
+	if (!check_only && rc == EXIT_OK && unlisted_node_runs(d))
 		rc = startup_fail(d, EXIT_CONFIG, "a node runs that the files do not name");
 	return rc;
 }
@@ -369,7 +368,8 @@ static void startup_check_done(struct sim_node *n)
 	n->startup_check_running = false;
 	qd_label_identity(&n->d.disk.label, identity);
 	discover_uuid_text(identity, leaves);
-	program.options.current_uuid = n->startup_check_migrates ? leaves : NULL;
+	program.options.current_uuid = leaves;
+	program.options.reserve = n->startup_check_reserves;
 	program.startup_message[0] = '\0';
 	rc = programs_hang(n) ? EXIT_DEVICE : start(&program, /* check_only */ true);
 	program.options.current_uuid = NULL;
@@ -381,9 +381,9 @@ static void startup_check_done(struct sim_node *n)
 void process_exec(const struct process *unused, bool log_started)
 {
 	(void)unused, (void)log_started;
-	(void)snprintf(sim_self->reexec_state, sizeof(sim_self->reexec_state), "%s",
-		       getenv(REEXEC_ENV));
-	sim_self->reexec_power_gen = sim_self->power_gen;
+	(void)snprintf(sim_self->restart_state, sizeof(sim_self->restart_state), "%s",
+		       getenv(RESTART_ENV));
+	sim_self->restart_power_gen = sim_self->power_gen;
 	longjmp(process, EXECS);
 }
 
@@ -439,14 +439,14 @@ bool sim_main_begin(struct sim_node *n)
 	sim_self = n;
 	free(d->reload.reading);
 	d->reload.reading = NULL;
-	d->reload.reject_reason[0] = '\0';
+	d->reload.reject_reason[0] = d->reload.restart_required[0] = '\0';
 	memset(&d->pending, 0, sizeof(d->pending));
 	memset(&d->restarted, 0, sizeof(d->restarted));
 	d->options.foreground = true;
 	d->watchdog.device.fd = -1;
-	if (n->reexec_state[0] && n->reexec_power_gen == n->power_gen)
-		(void)setenv(REEXEC_ENV, n->reexec_state, 1);
-	n->reexec_state[0] = '\0';
+	if (n->restart_state[0] && n->restart_power_gen == n->power_gen)
+		(void)setenv(RESTART_ENV, n->restart_state, 1);
+	n->restart_state[0] = '\0';
 	restart_load_state(d);
 	if (start(d, /* check_only */ false) == EXIT_OK) {
 		d->reload.next_params = d->params;
@@ -460,23 +460,31 @@ bool sim_main_begin(struct sim_node *n)
 		n->retry_at = n->world->now + 5000000;
 		sim_push(n->world, n->retry_at, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 	}
-	if (!setjmp(process) && d->restarted.kind != RESTART_NONE)
+	if (!setjmp(process) && d->restarted.coordinated)
 		restart_exec(d, &d->restarted);
 	return false;
 }
 
-bool sim_main_tick(struct sim_node *n)
+/* Do what "systemctl restart qdiskd" does. A clean stop takes at most five seconds. */
+static void restart(struct sim_node *n)
+{
+	sim_daemon_stop(n->world, n);
+	sim_push(n->world, n->world->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
+}
+
+void sim_main_tick(struct sim_node *n)
 {
 	sim_self = n;
-	if (pending_tick(&n->d))
-		return true;
 	reload_tick(&n->d);
+	/* A reload has reported "restart required". The administrator waits for a safe moment. */
+	if (n->d.reload.restart_required[0] && n->d.pending.phase == PENDING_NONE &&
+	    qd_coord_restart_may_leave(&n->d.engine.state))
+		restart(n);
 	/* The peers have migrated to another disk. The administrator follows the advice in the log
 	 * and restarts this daemon. */
 	if (n->world->goal.settled_by && strstr(n->d.reload.reject_reason, "restart qdiskd here") &&
 	    !n->d.engine.state.stop.wanted)
 		daemon_stop(&n->d);
-	return false;
 }
 
 void sim_main_event(struct sim_node *n, uint32_t what)
@@ -524,13 +532,9 @@ void sim_notify_cs_config(struct sim_node *n)
 		later(n, CS_CONFIG, 100, 5000);
 }
 
-bool sim_reexec(struct sim_node *n)
+void sim_upgrade(struct sim_node *n)
 {
-	char answer[RUNNER_TAIL];
-
 	sim_self = n;
-	if (!sim_awake(n) || n->is_cman)
-		return false;
-	(void)pending_reexec_reply(&n->d, /* begin */ true, answer, sizeof(answer));
-	return strncmp(answer, "runs", 4) == 0;
+	if (sim_awake(n) && !n->is_cman && !reload_restart_risk(&n->d))
+		restart(n);
 }

@@ -90,18 +90,18 @@ void sim_watchdog(struct sim_world *w, struct sim_node *n);
 extern struct sim_node *sim_self; /* the machine whose daemon code is executing */
 /* Start a new process. Returns false if the daemon refuses to start. */
 bool sim_main_begin(struct sim_node *n);
-bool sim_main_tick(struct sim_node *n); /* returns true if the daemon is to re-exec now */
+void sim_main_tick(struct sim_node *n);
 void sim_main_event(struct sim_node *n, uint32_t what);
 /* Return true if the daemon has applied everything in its configuration file. */
 bool sim_main_config_applied(const struct sim_node *n);
 void sim_main_stop(struct sim_node *n); /* SIGTERM */
 /* Restart the daemon after its engine has stopped. Returns false if it exits instead. */
 bool sim_main_leave(struct sim_world *w, struct sim_node *n, bool idle);
-/* Request a reload, announce a change of corosync's configuration, or run `qdisk-tool reexec`.
- * sim_reexec() returns false if the daemon rejects the request. */
+/* Request a reload, announce a change of corosync's configuration, or upgrade the package, which
+ * restarts the daemon if that is safe. */
 void sim_reload(struct sim_node *n);
 void sim_notify_cs_config(struct sim_node *n);
-bool sim_reexec(struct sim_node *n);
+void sim_upgrade(struct sim_node *n);
 
 /* engine_ops.c */
 void sim_engine_ops_init(struct sim_node *n);

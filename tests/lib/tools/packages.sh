@@ -46,8 +46,7 @@ case ${1:-} in
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
 --lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
 --coverage) want="$test llvm acl" ;;
-# upgrade.sh builds an older commit, which uses libdeflate.
---all) want="$test libdeflate-dev git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
+--all) want="$test git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
 *) want=$test ;;
 esac
 

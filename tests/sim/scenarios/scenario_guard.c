@@ -190,15 +190,6 @@ static void first_node_succeeds_dead_sole_survivor(struct sim_world *w, bool fen
 	EXPECT(w->node[0].co.reported_quorate, "node 1 has not taken over");
 }
 
-SCENARIO(reexec_keeps_quorum_beside_the_expired_mark_of_a_dead_node)
-{
-	first_node_succeeds_dead_sole_survivor(w, /* fencing */ false);
-	expect_quorum_throughout(w, 0);
-	EXPECT(sim_reexec(&w->node[0]), "the re-exec is refused");
-	sim_stage_wait(w, 30000);
-	EXPECT(w->node[0].d.restarted.kind == RESTART_REEXEC, "the re-exec has not happened");
-}
-
 SCENARIO(joining_node_does_not_wait_for_the_mark_of_a_node_that_was_fenced_earlier)
 {
 	first_node_succeeds_dead_sole_survivor(w, /* fencing */ true);

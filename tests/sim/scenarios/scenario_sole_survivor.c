@@ -136,36 +136,3 @@ SCENARIO(starting_node_fences_or_waits_out_a_dead_sole_survivor)
 		       "it waits for another time than it must");
 	}
 }
-
-/* An upgrade while only one node is running. With explicit timings, the vote would expire long
- * before a normal start had watched the disk and won an election. */
-SCENARIO(sole_survivor_keeps_quorum_during_reexec)
-{
-	struct sim_setup s[] = { sim_stage_default_times(2), sim_stage_default_times(3),
-				 sim_stage_setup(2) };
-
-	for (unsigned i = 0; i < sizeof(s) / sizeof(s[0]); i++) {
-		alone(w, &s[i]);
-		sim_stage_pass(w, 30 * SECOND);
-		EXPECT(sim_reexec(&w->node[0]), "it may not be changed");
-		EXPECT(stays_quorate(w, 0, 60) == 60, "its services stop");
-		EXPECT(w->node[0].d.restarted.kind == RESTART_REEXEC, "its program is not changed");
-	}
-}
-
-/* Two of three nodes are left and need the disk's vote. They re-exec one after the other. */
-SCENARIO(two_of_three_nodes_keep_quorum_during_reexec)
-{
-	sim_stage(w, sim_stage_default_times(3));
-	sim_power_off(w, &w->node[2], "is shut down");
-	sim_stage_pass(w, 30 * SECOND);
-	for (uint32_t i = 0; i < 2; i++) {
-		EXPECT(sim_all_quorate(w, 3), "they are not quorate");
-		EXPECT(sim_reexec(&w->node[i]), "it may not be changed");
-		for (uint32_t t = 0; t < 400; t++) {
-			sim_stage_pass(w, SECOND / 20);
-			EXPECT(sim_all_quorate(w, 3), "services stop");
-		}
-		EXPECT(w->node[i].d.restarted.kind == RESTART_REEXEC, "its program is not changed");
-	}
-}

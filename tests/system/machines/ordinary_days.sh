@@ -142,13 +142,16 @@ multipathd_is_slow() {
 	machine 2 sh -c 'systemctl disable multipathd; rm /etc/systemd/system/multipathd.service' 2> /dev/null
 }
 refused_for_the_lun() { machine 2 journalctl -b -u qdiskd | grep -q 'status=74/IOERR'; }
+daemon_pid() { machine 1 systemctl show -P MainPID qdiskd; }
 upgrade() {	# [PACKAGES]
-	local before
-	before=$(machine 1 systemctl show -P MainPID qdiskd)
+	local before losses
+	await restart_is_safe || return 1
+	before=$(daemon_pid) losses=$(quorum_losses 1)
 	machine 1 sh -c "dpkg -i ${1:-/root/*.deb}" > "$M/dpkg" 2>&1 || return 1
-	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ]
+	[ "$before" != "$(daemon_pid)" ] && [ "$(state 1 qdiskd)" = active ] && [ "$(quorum_losses 1)" = "$losses" ]
 }
-# Tests only dpkg and the maintainer scripts. tests/integration/cluster/configuration/upgrade.sh runs the previous version.
+restart_is_safe() { quorate 1 && [ "$(machine 1 qdisk-tool status --get restart_risk)" = "" ]; }
+# Tests only dpkg and the maintainer scripts: the older package has the same programs.
 downgrade() {
 	machine 1 sh -ec 'dpkg-deb -R /root/qdisk_*.deb /tmp/older; sed -i "s/^Version: .*/&~1/" /tmp/older/DEBIAN/control
 		dpkg-deb -b /tmp/older' > "$M/dpkg" && upgrade /tmp/older.deb && grep -q downgrading "$M/dpkg"
@@ -159,16 +162,16 @@ removed_and_installed() {
 	machine 2 dpkg --remove qdisk qdisk-pcs cman-compat > "$M/dpkg" 2>&1 && [ "$(state 2 qdiskd)" = inactive ] &&
 		machine 2 sh -c 'dpkg -i /root/*.deb && systemctl enable --now qdiskd' > "$M/dpkg" 2>&1 && [ "$(quorum_losses 2)" = "$losses" ]
 }
-# The sole survivor must re-exec its daemon without losing quorum.
-restart_alone() {
+# The sole survivor needs the vote, so neither an upgrade nor needrestart may restart its daemon.
+upgrade_alone() {
 	local before losses
 	machine_off 2
 	await alone || return 1
-	before=$(machine 1 systemctl show -P MainPID qdiskd) losses=$(quorum_losses 1)
-	transcript 1 qdisk-tool reexec || return 1
-	sleep 10 # longer than it takes for an unrenewed vote to expire
+	before=$(daemon_pid) losses=$(quorum_losses 1)
+	machine 1 sh -c 'dpkg -i /root/*.deb && /etc/needrestart/restart.d/qdiskd.service' > "$M/dpkg" 2>&1 || return 1
+	[ "$(grep -c 'was not restarted.*not all nodes' "$M/dpkg")" = 2 ] || return 1
 	quorate 1 && [ "$(quorum_losses 1)" = "$losses" ] || return 1
-	[ "$before" = "$(machine 1 systemctl show -P MainPID qdiskd)" ] && [ "$(state 1 qdiskd)" = active ] || return 1
+	[ "$before" = "$(daemon_pid)" ] && [ "$(state 1 qdiskd)" = active ] || return 1
 	machine_on 2
 }
 alone() { nodes 1 && quorate 1; }
@@ -234,9 +237,9 @@ day label_is_overwritten_and_written_again label_again
 day node_joins_when_quorum_disk_appears_after_boot lun_comes_late
 day daemon_start_waits_for_slow_multipathd multipathd_is_slow
 day package_is_removed_and_installed removed_and_installed
-day downgrade_leaves_the_daemon_running downgrade
-day upgrade_leaves_the_daemon_running upgrade
-day packaged_daemon_of_sole_survivor_keeps_quorum_across_reexec restart_alone
+day downgrade_restarts_the_daemon_and_keeps_quorum downgrade
+day upgrade_restarts_the_daemon_and_keeps_quorum upgrade
+day upgrade_leaves_the_daemon_of_a_sole_survivor_running upgrade_alone
 day daemon_stops_before_iscsi_at_shutdown lun_goes_last
 day nocluster_keeps_a_machine_out nocluster
 check purge_removes_all_files_and_preserves_quorum_and_disk purge

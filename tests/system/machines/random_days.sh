@@ -180,7 +180,7 @@ node_more() {
 corosync_restart_has_aged() { sleep 60; } # qdisk-admin(7) requires a minute of uptime
 node_less() { page admin "Removing a node manually" && page admin "Cleaning up after a removed node" && members=(1 2); }
 host_is_renamed() { page admin "Changing a host name"; }
-package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all 'qdisk-tool reexec'; }
+package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all '! qdisk-tool status --get problems.name | grep -q old-program || systemctl restart qdiskd'; }
 package_is_purged_and_installed() { typed "$1" 'dpkg --purge qdisk qdisk-pcs; dpkg -i /root/*.deb; systemctl enable --now qdiskd'; }
 daemon_is_started_by_hand() {
 	typed "$1" 'pkill -x qdiskd; while pgrep -x qdiskd; do sleep 0.2; done; qdiskd; systemctl start qdiskd; systemctl is-active qdiskd'

@@ -203,8 +203,7 @@ node_upgrade() {
 	local before
 	before=$(installed_version "$1")
 	machine "$1" sh -ec 'cd; apt install ./next/qdisk_*.deb ./next/qdisk-pcs_*.deb' &&
-		[ "$(installed_version "$1")" != "$before" ] && ! runs_installed_program "$1" &&
-		machine "$1" qdisk-tool reexec && await runs_installed_program "$1" && await cluster_is_healthy
+		[ "$(installed_version "$1")" != "$before" ] && runs_installed_program "$1" && await cluster_is_healthy
 }
 
 upgrade_does_not_interrupt_service() {

@@ -109,8 +109,8 @@ tools_work_with_file() {
 		qdisk-tool why -c alpha || test \$? = 1
 		qdisk-tool test-disk $FILE -n 5 | grep '8.0 MiB'
 		/usr/share/qdisk/heuristics/qdisk-san -w 30 $FILE"
-	on 1 'qdisk-tool reload; qdisk-tool reexec'
-	on 2 'qdisk-tool reload; qdisk-tool reexec'
+	on 1 'qdisk-tool reload'
+	on 2 'qdisk-tool reload'
 	disk_recovers
 	[ "$(lifetimes)" = "$before" ]
 }
@@ -191,7 +191,6 @@ server_restart_blocks_no_daemon() {
 		await on $n 'grep nfs_start_io_read /proc/$(cat /run/reader)/stack'
 		refuses $n 'qdiskd -n' 'did not respond'
 		on $n 'qdisk-tool reload' # the main loop answers this request
-		refute on $n 'qdisk-tool reexec'
 		status_is $n .corosync.quorate
 	done
 	server_returns

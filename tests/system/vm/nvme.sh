@@ -98,7 +98,7 @@ lost_nvme_path_is_reported_and_costs_no_vote() {
 	[ "$(master)" = "$node" ]
 
 	# qdiskd checks the paths a minute after its start, and then only every five minutes.
-	on "$node" 'qdisk-tool reexec'
+	on "$node" 'systemctl restart qdiskd'
 	await logged "$node" 'a path to the quorum disk is down: .* has only 1 of 2 paths'
 	await status_is "$node" 'any(.problems[]; .name == "path-lost")'
 

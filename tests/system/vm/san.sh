@@ -171,7 +171,7 @@ is_fenced() { [ "$(resets)" -gt "$1" ]; }
 # The watchdog must be disarmed when the old daemon ends.
 its_program_is_upgraded() {
 	ends_by_itself in_vm 'cp /usr/sbin/qdiskd /usr/sbin/new; mv /usr/sbin/new /usr/sbin/qdiskd
-		qdisk-tool reexec || systemctl restart qdiskd
+		systemctl restart qdiskd
 		[ "/proc/$(systemctl show -P MainPID qdiskd)/exe" -ef /usr/sbin/qdiskd ]' && tells 'watchdog .* disarmed'
 }
 it_is_rebooted() { ends_by_itself reboots_cleanly && await tells 'Started qdiskd' && ! tells 'paths of one LUN.*/dev/(dm|mapper)'; }

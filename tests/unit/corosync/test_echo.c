@@ -252,18 +252,6 @@ CASE(votes_are_not_settled_until_an_echo_returns_in_a_new_membership, casting,
 CASE(votes_stay_settled_while_a_withdrawal_is_in_flight, casting, polled(ring_8, false, NOW + 10),
      assert_true(cs_echo_settled(&p)))
 
-/*
- * After a re-exec, corosync may still count the cast, or it may have expired under a shorter
- * timeout. Withdrawing the vote while waiting for the echo would make a sole survivor lose quorum.
- */
-TEST(inherited_cast_is_not_withdrawn_while_waiting_for_an_echo)
-{
-	cs_echo_begin(&p, /* predecessor */ true, /* syncing */ false);
-	cs_echo_inherit(&p, ring_8);
-	assert_false(request_vote(ring_8, true, false, NOW));
-	assert_false(cs_echo_keep_alive(&p, DEVICE_TIMEOUT_MS, NOW));
-}
-
 /* The node has just booted, so no earlier daemon has voted in this corosync. */
 TEST(no_vote_is_stale_if_corosync_had_no_quorum_device)
 {

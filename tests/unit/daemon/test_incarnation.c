@@ -78,15 +78,10 @@ void fence_dispatch(struct fence *f, uint64_t now_ms)
 	(void)f, (void)now_ms;
 }
 
-size_t pending_reexec_reply(struct daemon *daemon, bool begin, char *text, size_t size)
+size_t reload_reply(struct daemon *daemon, bool begin, char *text, size_t size)
 {
 	(void)daemon, (void)begin, (void)text, (void)size;
 	return 0;
-}
-
-size_t reload_reply(struct daemon *daemon, bool begin, char *text, size_t size)
-{
-	return pending_reexec_reply(daemon, begin, text, size);
 }
 
 void events_fence_requested(struct daemon *daemon, uint32_t node)

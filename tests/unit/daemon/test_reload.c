@@ -12,6 +12,7 @@
 #include "daemon/daemon.h"
 #include "disk/aio.h"
 #include "daemon/clock.h"
+#include "daemon/context.h"
 #include "daemon/restart_exec.h"
 #include "daemon/runtime.h"
 
@@ -52,6 +53,25 @@ int daemon_log(struct daemon *daemon)
 void daemon_status_file_open(struct daemon *daemon)
 {
 	assert_string_equal(daemon->config.status_file, "");
+}
+
+/* ---- Stubs for the dry run and the watchdog ---- */
+
+static bool may_reserve;
+
+int startup_monitor_dry_run(struct daemon *daemon, bool reserve, dry_run_done_fn done)
+{
+	may_reserve = reserve;
+	daemon->startup_monitor.dry_run_done = done;
+	return 0;
+}
+
+bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error,
+			    size_t size)
+{
+	(void)p;
+	(void)snprintf(error, size, "%s is missing", c->watchdog);
+	return strcmp(c->watchdog, "/dev/none") != 0;
 }
 
 /* ---- A daemon in a three-node cluster ---- */
@@ -163,11 +183,9 @@ TEST(added_node_takes_effect_at_the_end_of_the_cycle, running)
 	qd_engine_tick(&d.engine, 0);
 	load(CONF("lun", "", "<clusternode name=\"n4\" nodeid=\"4\"/>"), true);
 	assert_int_equal(d.engine.state.params.nodes, 7);
-	assert_false(reload_settled(&d));
 	d.engine.phase = QD_PHASE_IDLE;
 	reload_tick(&d);
 	assert_int_equal(d.engine.state.params.nodes, 15);
-	assert_true(reload_settled(&d));
 }
 
 /* The removed node may still be running in another partition. */
@@ -246,10 +264,66 @@ TEST(vote_is_disabled_while_device_timeout_is_too_long, running)
 	assert_string_equal(d.reload.reject_reason, "");
 }
 
+/* End the dry run as if it had found the disk with this UUID. */
+static void dry_run_finds(const uint8_t uuid[QD_UUID_LEN])
+{
+	char line[64];
+
+	assert_int_equal(d.pending.phase, PENDING_DRY_RUN);
+	(void)snprintf(line, sizeof(line), "wish %x 0 0 ",
+		       qd_restart_request_digest(uuid, quorum_device_name(&d)));
+	d.startup_monitor.dry_run_done(&d, /* starts */ true, line);
+	reload_finish();
+}
+
+static void reply_has(const char *wanted)
+{
+	char text[1024];
+
+	(void)reload_reply(&d, /* begin */ false, text, sizeof(text));
+	has(text, wanted);
+}
+
 /* The restart is not begun, because the nodes that are present have no quorum without the disk. */
-CASE(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running,
-     load(CONF("other", "", ""), true), has(d.reload.reject_reason, "too few votes to keep quorum"),
-     assert_string_equal(d.config.label, "lun"))
+TEST(change_of_disk_is_rejected_if_the_restart_would_lose_quorum, running)
+{
+	static const uint8_t other[QD_UUID_LEN] = { 47, 11 };
+
+	load(CONF("other", "", ""), true);
+	assert_false(may_reserve);
+	dry_run_finds(other);
+	has(d.reload.reject_reason, "too few votes to keep quorum");
+	assert_string_equal(d.config.label, "lun");
+}
+
+TEST(another_path_to_the_same_disk_requires_a_restart, running)
+{
+	load(CONF("lun", "device=\"/dev/other\" path_timeout=\"20\"", ""), true);
+	dry_run_finds(d.disk.label.uuid);
+	reply_has("restart required to apply device;");
+	assert_string_equal(d.config.device, "");
+	assert_int_equal(d.engine.state.params.path_timeout_ms, 20000);
+}
+
+TEST(new_watchdog_requires_a_restart_until_the_file_is_reverted, running)
+{
+	load(CONF("lun", "watchdog=\"/dev/watchdog\" path_timeout=\"20\"", ""), false);
+	reply_has("restart required to apply watchdog;");
+	assert_false(d.engine.state.params.watchdog);
+	assert_int_equal(d.engine.state.params.path_timeout_ms, 20000);
+	load(CONF("lun", "path_timeout=\"20\"", ""), false);
+	reply_has("done");
+}
+
+/* Poison-pill fencing is not valid without the watchdog. */
+TEST(change_that_depends_on_a_new_watchdog_waits_for_the_restart_too, running)
+{
+	load("<cluster name=\"alpha\" config_version=\"1\"><quorumd label=\"lun\" fence=\"poison_pill\" "
+	     "watchdog=\"/dev/watchdog\"/></cluster>",
+	     true);
+	reply_has("restart required to apply watchdog and all other changes;");
+	assert_false(d.engine.state.params.poison_pill);
+}
 
 /* An automatic restart cannot change the node ID. */
 CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running,
@@ -264,9 +338,8 @@ CASE(node_without_a_slot_in_corosync_conf_is_named_as_the_reason, running,
 
 /* This reload is automatic, such as when corosync rereads a file that holds qdiskd's settings. */
 CASE(pending_restart_is_canceled_when_the_file_is_reverted, running,
-     d.pending.phase = PENDING_WAITING, d.pending.next.kind = RESTART_COORDINATED,
-     d.pending.setting = "label or device", load(CONF("lun", "", ""), false),
-     is(d.pending.phase, PENDING_NONE))
+     d.pending.phase = PENDING_WAITING, d.pending.setting = "label or device",
+     load(CONF("lun", "", ""), false), is(d.pending.phase, PENDING_NONE))
 
 /* ---- Nodes with different configurations report the values that differ ---- */
 
@@ -296,7 +369,7 @@ TEST(corosync_does_not_count_as_restarted_after_a_change_of_disk, running)
 {
 	const struct qd_ring_id ring = { 1, 8 };
 
-	d.restarted = (struct restart){ .kind = RESTART_COORDINATED, .inherited.ring = ring };
+	d.restarted = (struct restart){ .coordinated = true, .ring = ring };
 	restart_inherit(&d);
 	assert_true(qd_ring_id_equal(d.engine.state.guard.process.past, ring));
 }

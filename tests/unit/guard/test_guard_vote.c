@@ -49,30 +49,6 @@ CASE(barred_vote_is_left_alone_if_already_withdrawn, voting, withdraw(), request
      is(leave(), QD_GUARD_NOTHING))
 CASE(barred_vote_is_left_alone_if_cast_in_older_membership, voting, begin_sync(N1 | N2),
      request.forbidden = true, is(leave(), QD_GUARD_NOTHING))
-CASE(barred_vote_is_left_alone_if_cast_before_reexec, initialized,
-     qd_guard_inherit_vote(&guard, &params, cs.ring, now), observe(), request.forbidden = true,
-     is(leave(), QD_GUARD_NOTHING))
-
-/* ---- Re-exec ---- */
-
-/* The previous program has just cast the vote, and has left its mark in the slot. */
-static void reexecuted(void)
-{
-	initialized();
-	mark(1, N1 | N2);
-	qd_guard_inherit_vote(&guard, &params, cs.ring, now);
-}
-
-CASE(inherited_cast_keeps_its_grant_despite_a_conflicting_mark, reexecuted, mark(3, N3), observe(),
-     read_slots(), is(has_grant(), true))
-CASE(inherited_grant_ends_with_the_vote, reexecuted, observe(), now += params.device_timeout_ms,
-     is(has_grant(), false))
-CASE(inherited_cast_gives_no_grant_in_another_membership, reexecuted, cs.ring.seq++, observe(),
-     is(has_grant(), false))
-CASE(inherited_cast_gives_no_grant_without_a_mark, reexecuted, renew(1)->flags = 0, read_slots(),
-     observe(), is(has_grant(), false))
-CASE(inherited_withdrawal_gives_no_grant, reexecuted,
-     qd_guard_inherit_vote(&guard, &params, cs.ring, 0), observe(), is(has_grant(), false))
 
 /* ---- A withdrawal after an interrupted sync phase ---- */
 

@@ -393,9 +393,6 @@ CASE(present_is_unknown_without_a_daemon, pair, assert_false(now_describe(&timel
 
 /* ---- Grouping ---- */
 
-CASE(reexec_is_no_incident, pair, heartbeats_until(200, 1), start(200.5, 1, QD_STARTED_REEXEC),
-     assert_causes(3, ""))
-
 CASE(later_loss_of_another_node_is_another_incident, trio, dies(100, 2, 1), dies(127, 1, 3),
      assert_causes(4, "unknown, unknown"))
 

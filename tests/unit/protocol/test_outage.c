@@ -214,9 +214,6 @@ CASE(outage_promises_are_all_released_only_by_three_unpromised_heartbeats, one_o
 CASE(outage_promise_is_not_released_by_heartbeats_in_outage_mode, one_of_3,
      others_show(QD_EXT_OUTAGE_MODE), disk_returns(5, LONG), is(promised_to(), 5))
 
-CASE(outage_promise_blocks_reexec, one_of_3, others_show(QD_EXT_OUTAGE_MODE), disk_returns(5, LONG),
-     assert_non_null(qd_reexec_blocker(&m.s)))
-
 /* ---- Starting during an outage ---- */
 
 CASE(daemon_starts_with_outage_promise_to_all_peers, starts_alone, cycles(LONG), is(m.votes[1], 0),

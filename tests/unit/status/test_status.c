@@ -80,7 +80,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"fencing_impossible\":0,\"votes_lost\":2,\"masters\":3,\"io_errors\":0,"
 		"\"io_late\":4,\"io_late_vote_kept\":3},\"daemon\":{\"program\":\"\",\"inode\":0,"
 		"\"file\":\"\",\"read_s\":0},\"config_rejected\":null,\"next_start\":null,"
-		"\"restart\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
+		"\"restart\":null,\"restart_risk\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
 		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
 		"\"result\":\"success\",\"age_ms\":1200},\"cycles\":1234,\"late_ticks\":1,"
 		"\"uptime_ms\":12345}";
@@ -186,6 +186,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	LONGEST(s->reject_reason);
 	LONGEST(s->startup_problem);
 	LONGEST(s->restart);
+	s->restart_risk = s->startup_problem;
 	LONGEST(s->storage.why);
 	s->storage.state = STATUS_STORAGE_UNFENCING_FAILS;
 }

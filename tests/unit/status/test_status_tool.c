@@ -92,6 +92,8 @@ TEST(tool_shows_what_waits_for_a_restart, setup)
 	snapshot.restart_awaits = 0;
 	assert_shows("(label) is waiting for enough nodes to keep quorum without the quorum disk\n"
 		     "    > bring n2 back");
+	snapshot.restart_required = true;
+	assert_shows("! restart required to apply label\n    > run 'systemctl restart qdiskd'");
 }
 
 CASE(tool_shows_a_rejected_configuration, setup, memcpy(snapshot.reject_reason, "tko=\"0\"", 8),

@@ -51,14 +51,21 @@ nodes_report_which_configured_values_differ() {
 	cluster_undisturbed "$since"
 }
 
-# The change does not concern the other nodes, so the node restarts without waiting for them.
-device_path_change_restarts_only_the_local_daemon() {
+# The change does not concern the other nodes, so the restart is left to the administrator.
+device_path_change_requires_a_restart_and_other_changes_apply() {
 	local starts
 	starts=$(log_count 1 "Quorum Daemon Initializing")
-	sed -i "s|label=\"$CONF_label\"|device=\"/dev/qlun\"|" "$RIG_ST/n1/cluster.conf"
-	service_signal qdiskd 1 HUP
-	await $((10 + RIG_MASTER_S)) log_grown 1 "Quorum Daemon Initializing" "$starts"
+	sed -i "s|label=\"$CONF_label\"|device=\"/dev/qlun\"|; s|tko_up=\"[0-9]*\"|tko_up=\"4\"|" "$RIG_ST/n1/cluster.conf"
+	node_exec 1 "$RIG_BUILD/qdisk-tool" reload > "$RIG_ST/reload.out"
+	grep -q "restart required to apply label, device;" "$RIG_ST/reload.out"
+	await 10 log_contains 1 "restart required to apply label, device;"
+	await 10 status_is 1 '.problems[] | select(.name == "restart").text' "restart required to apply label, device"
+	await 10 status_is 1 .timings.tko_up 4
+	refute log_grown 1 "Quorum Daemon Initializing" "$starts"
+	qdiskd_stop 1
+	qdiskd_start 1
 	await $RIG_MASTER_S agree "$(all_nodes)"
+	status_is 1 .restart null
 	cluster_undisturbed "$since"
 }
 
@@ -100,7 +107,7 @@ disk_migration_is_rejected_if_node_votes_are_insufficient() {
 	node_power_cut 3
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	told 1
-	await 3 log_contains 1 "the current members have too few votes to keep quorum"
+	await 30 log_contains 1 "the current members have too few votes to keep quorum"
 	status_is 1 .restart null
 	never_lost_quorum 1 2 "$since"
 	conf_set label=rig3
@@ -155,7 +162,7 @@ stop_during_pending_migration_keeps_old_disk_usable() {
 
 # The node is cut off and given a fresh quorum disk. If that disk gave it votes, both partitions
 # would be quorate.
-fresh_disk_gives_no_votes_even_after_reexec() {
+fresh_disk_gives_no_votes_even_after_a_restart() {
 	local since new="vote withdrawn: the quorum disk is new" count
 	since=$(rig_now)
 	conf_set tko=10 label=rig3 # as the previous scenario left it
@@ -168,7 +175,8 @@ fresh_disk_gives_no_votes_even_after_reexec() {
 	qdiskd_start 3
 	await $RIG_MASTER_S log_contains 3 "$new"
 	count=$(log_count 3 "$new")
-	node_exec 3 "$RIG_BUILD/qdisk-tool" reexec
+	qdiskd_stop 3
+	qdiskd_start 3
 	await $RIG_MASTER_S log_grown 3 "$new" "$count"
 	node_blocked 3 3
 	qdiskd_stop 3
@@ -228,13 +236,13 @@ cluster_start 3 token=3000 interval=100 y=2500 data=4194304
 cluster_restore || { echo "Bail out! no cluster"; exit 99; }
 scenario timings_change_on_one_node_after_the_other
 scenario nodes_report_which_configured_values_differ
-scenario device_path_change_restarts_only_the_local_daemon
+scenario device_path_change_requires_a_restart_and_other_changes_apply
 scenario disk_migration_starts_when_all_nodes_have_reloaded
 scenario node_refuses_to_start_on_old_disk_after_migration
 scenario reload_cancels_pending_disk_migration
 scenario stop_during_pending_migration_keeps_old_disk_usable
 scenario node_refuses_to_start_on_new_disk_before_migration
-scenario fresh_disk_gives_no_votes_even_after_reexec
+scenario fresh_disk_gives_no_votes_even_after_a_restart
 scenario_long disk_migration_is_rejected_if_node_votes_are_insufficient
 scenario_long disk_migration_waits_only_for_node_vote_of_dead_node
 tap_done

@@ -43,13 +43,15 @@ edit() {
 	write "$1"
 	node_exec 1 timeout 30 corosync-cfgtool -R > "$RIG_ST/reload.out" 2>&1
 }
-# edit_restarts SED: like edit, but wait until each daemon has restarted, because the status may not
-# reveal the pending restart.
+# edit_restarts SED: like edit, for a setting that requires a restart. Then restart each daemon.
 edit_restarts() {
-	local n starts=()
-	for n in $(nodes); do starts[n]=$(log_count "$n" "has started"); done
+	local n
 	edit "$1"
-	for n in $(nodes); do await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_grown "$n" "has started" "${starts[n]}"; done
+	for n in $(nodes); do await 30 status_is "$n" .restart.required true; done
+	for n in $(nodes); do
+		page_run_command "$n" 'systemctl restart qdiskd'
+		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is "$n" .vote.state cast
+	done
 }
 nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
@@ -89,7 +91,7 @@ path() {
 program() {
 	local n
 	for n in $(nodes); do
-		if has watchdog:; then page_run_command "$n" 'systemctl restart qdiskd'; else node_exec "$n" "$RIG_BUILD/qdisk-tool" reexec; fi
+		page_run_command "$n" 'systemctl restart qdiskd'
 		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_is_well
 	done
 }

@@ -1,112 +1,132 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# upgrade.sh: check that a rolling upgrade from the previous version keeps the quorum disk's
-# vote, both by re-exec and by stopping and starting qdiskd, and that a downgrade does too.
+# upgrade.sh: check that qdisk-package-hook, which the packages and needrestart run, restarts qdiskd
+# only if that cannot cost quorum. Needs FUSE.
 #
-# The previous version is the last release tag (v1.0.0, for example) that is reachable from HEAD. It
-# is built from the git history, and the test is skipped if that is not available.
-#
-# One of the three nodes is shut down. The other two are then quorate only with the quorum disk's
-# votes, so that even a short loss of the vote shows as a loss of quorum.
+# Rig nodes have no systemd, so this script performs the restart that the hook asks systemctl for.
+# tests/system/machines tests the packages with the real systemd.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-
-# The previous version as long as there is no release tag.
-PINNED_COMMIT=82a9a20b0a9d
-
-top=$(cd "$(dirname "$0")/../../../.." && pwd)
-previous=$(git -C "$top" describe --tags --abbrev=0 --match 'v[0-9]*' HEAD^ 2> /dev/null) || previous=$PINNED_COMMIT
-tree=$RIG_BUILD/version-$previous
-if [ ! -e "$tree/built" ]; then
-	git -C "$top" cat-file -e "$previous" 2> /dev/null || rig_skip "the history has no $previous"
-	mkdir -p "$tree"
-	git -C "$top" archive "$previous" | tar -x -C "$tree"
-	nice make -C "$tree" -j 2 B=build WERROR= all > "$tree/log" 2>&1 ||
-		{ tail "$tree/log" >&2; echo "Bail out! $previous does not build"; exit 99; }
-	touch "$tree/built"
-fi
+# shellcheck source=tests/lib/rig/dog.sh
+. "$RIG_DIR/dog.sh"
+dog_needed
 cluster_enter "$@"
-PREVIOUS=$tree/build
-CURRENT=$RIG_BUILD
+hook=$(cd "$(dirname "$0")/../../../.." && pwd)/qdiskd/packages/qdisk-package-hook
 
-# programs NODE: print the directory in which the node's programs are installed.
-programs() { echo "$RIG_ST/programs$1"; }
-
-# install_version NODE BUILD: replace all of the node's programs with those in the directory BUILD.
-# As after a package upgrade, a running daemon continues, and finds the new helper programs.
-install_version() {
-	mkdir -p "$(programs "$1")"
-	find "$(programs "$1")" ! -type d -delete
-	find "$2" -maxdepth 1 ! -type d -exec cp -P -t "$(programs "$1")" {} +
+# The stand-in for systemctl reports a request by a file, and returns when that file is gone.
+systemctl_install() {
+	mkdir "$RIG_ST/bin"
+	cat > "$RIG_ST/bin/systemctl" <<-END
+		#!/bin/sh
+		[ "\$1" = try-restart ] || exit 0
+		request=$RIG_ST/\$(uname -n)/restart
+		touch "\$request"
+		while [ -e "\$request" ]; do sleep 0.1; done
+	END
+	chmod 755 "$RIG_ST/bin/systemctl"
 }
 
-qdiskd_start() {
+# hook_start NODE ACTION: start the hook. A policy-rc.d of the host is hidden from it.
+hook_start() {
+	# shellcheck disable=SC2016	# expands in the node
+	service_start hook "$1" unshare -m sh -c '[ ! -e /usr/sbin/policy-rc.d ] || mount --bind /dev/null /usr/sbin/policy-rc.d
+		PATH=$0:$PATH exec "$@"' "$RIG_ST/bin:$RIG_BUILD" "$hook" "$2"
+}
+restart_requested() { [ -e "$RIG_ST/n$1/restart" ]; }
+hook_has_decided() { restart_requested "$1" || service_ended hook "$1"; }
+hook_ends_with() { await 90 service_ended hook "$1" && [ "$(service_status hook "$1")" = "$2" ]; }
+
+all_agree() { two_agree; }
+
+# restarts NODE...: the hook must ask for a restart on each node. All daemons then stop together.
+restarts() {
 	local n
-	for n; do
-		mark "n$n qdiskd start"
-		service_start qdiskd "$n" env QDISK_LIBEXECDIR="$(programs "$n")" "$(programs "$n")/qdiskd" \
-			-f -c /etc/cluster/cluster.conf || return 1
-	done
+	for n; do hook_start "$n" restart; done
+	for n; do await 60 hook_has_decided "$n" && restart_requested "$n" || return 1; done
+	qdiskd_stop "$@"
+	qdiskd_start "$@"
+	for n; do rm "$RIG_ST/n$n/restart"; done
+	for n; do hook_ends_with "$n" 0; done
+	await "$RIG_MASTER_S" two_agree
+	cluster_undisturbed "$since"
 }
 
-# runs_installed_version NODE: succeed if the node's daemon is the installed program. The version
-# number cannot show this, because a pinned commit may have the same one.
-runs_installed_version() { node_exec "$1" test "/proc/$(service_pid qdiskd "$1")/exe" -ef "$(programs "$1")/qdiskd"; }
-
-# follower_then_master: print nodes 1 and 2 in the order that the manual recommends.
-follower_then_master() { if [ "$(a_master)" = 1 ]; then echo 2 1; else echo 1 2; fi; }
-
-# A daemon that starts within vote_expiry_wait of its corosync withholds the vote while a
-# node is missing. See qdisk-protocol(7), "Restarted corosync".
-corosync_start_has_aged() { [ "$(ms_between "$1" "$(rig_now)")" -gt $((CONF_VOTE_EXPIRY_MS + 1000)) ]; }
-
-previous_version_keeps_two_of_three_nodes_quorate() {
-	local started
-	cluster_join 1 2 3
-	started=$(rig_now)
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
-	qdiskd_stop 3
-	corosync_stop 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
-	await 20 corosync_start_has_aged "$started"
+# declines REASON: the hook on node 1 must succeed without a restart, and say why and what to do.
+declines() {
+	: > "$RIG_ST/n1/hook.out"
+	hook_start 1 restart
+	await 60 hook_has_decided 1
+	if restart_requested 1; then rm "$RIG_ST/n1/restart" && return 1; fi
+	hook_ends_with 1 0
+	sed 's/^/# /' "$RIG_ST/n1/hook.out"
+	grep -q "was not restarted.*$1" "$RIG_ST/n1/hook.out"
+	grep -q "systemctl restart" "$RIG_ST/n1/hook.out"
 }
 
-upgrade_by_reexec_keeps_the_vote_on_all_nodes() {
-	local n
-	for n in $(follower_then_master); do
-		install_version "$n" "$CURRENT"
-		refute runs_installed_version "$n"
-		node_exec "$n" "$(programs "$n")/qdisk-tool" reexec
-		runs_installed_version "$n"
-		await "$RIG_MASTER_S" agree 1 2
-	done
-	unharmed 1 2 "$since"
-	no_node_died "$since"
+# conf_edit SED, conf_revert: edit node 1's file without a reload, and restore and reload it.
+conf_edit() { sed -i "$1" "$RIG_ST/n1/cluster.conf"; }
+conf_revert() { told 1 && await 30 status_is 1 .restart_risk null; }
+
+master_is_restarted_without_loss_of_quorum() { restarts "$(a_master)"; }
+all_nodes_are_restarted_at_once_without_loss_of_quorum() { restarts 1 2; }
+
+no_restart_if_the_installed_version_rejects_the_configuration() {
+	conf_edit 's/<quorumd /&min_score="many" /'
+	declines 'would not start: .*min_score'
+	conf_revert
 }
 
-# roll_by_stop_and_start BUILD: change one node after the other to this version. A node has no vote
-# while its daemon is stopped, but the other node must keep its vote throughout.
-roll_by_stop_and_start() {
-	local n began
-	for n in $(follower_then_master); do
-		began=$(rig_now)
-		install_version "$n" "$1"
-		qdiskd_stop "$n"
-		await 5 node_blocked "$n" # this proves that quorum depends on the vote
-		qdiskd_start "$n"
-		await "$RIG_MASTER_S" agree 1 2
-		runs_installed_version "$n"
-		unharmed $((3 - n)) "$began"
-	done
-	no_node_died "$since"
+# The running daemon still has the disk open, but a new one would not find it.
+no_restart_if_the_disk_cannot_be_found() {
+	conf_edit "s/label=\"$CONF_label\"/label=\"missing\"/"
+	declines "would not start: .*no device has the label"
+	conf_revert
 }
-downgrade_by_stop_and_start_keeps_the_vote_on_the_other_node() { roll_by_stop_and_start "$PREVIOUS"; }
-upgrade_by_stop_and_start_keeps_the_vote_on_the_other_node() { roll_by_stop_and_start "$CURRENT"; }
 
-cluster_start 3 default_times=1 token=1500 transport=udpu
-for node in 1 2 3; do install_version $node "$PREVIOUS"; done
-scenario previous_version_keeps_two_of_three_nodes_quorate
-scenario upgrade_by_reexec_keeps_the_vote_on_all_nodes
-scenario downgrade_by_stop_and_start_keeps_the_vote_on_the_other_node
-scenario upgrade_by_stop_and_start_keeps_the_vote_on_the_other_node
+# A restart would move this node alone to the new disk. The second run finds the change pending.
+no_restart_during_a_change_of_disk() {
+	mkqdisk_in 1 -y -c /dev/qdata -l next > "$RIG_ST/mkqdisk.out" 2>&1
+	conf_edit "s/label=\"$CONF_label\"/label=\"next\"/"
+	declines "waits for node n2"
+	declines "a configuration change is pending"
+	conf_revert
+}
+
+no_restart_with_a_watchdog() {
+	dog_start 1
+	conf_edit 's|<quorumd |&watchdog="/run/dog/watchdog" |'
+	declines "restart required to apply watchdog"
+	qdiskd_stop 1
+	qdiskd_start 1
+	await "$RIG_MASTER_S" dog_logged 1 armed
+	declines "a watchdog is configured"
+}
+
+sole_survivor_is_neither_restarted_nor_stopped() {
+	qdiskd_stop 1
+	conf_cluster > "$RIG_ST/n1/cluster.conf"
+	qdiskd_start 1
+	await "$RIG_MASTER_S" two_agree
+	qdiskd_stop 2
+	corosync_stop 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1
+	since=$(rig_now)
+	declines "not all nodes are corosync members"
+	hook_start 1 stop
+	hook_ends_with 1 1
+	grep -q "not removed: this node needs the quorum disk vote" "$RIG_ST/n1/hook.out"
+	agree 1
+	never_lost_quorum 1 "$since"
+}
+
+cluster_start 2 default_times=1 token=3000 votes=1 votes_unset=1 data=4194304
+systemctl_install
+scenario cluster_starts
+scenario master_is_restarted_without_loss_of_quorum
+scenario all_nodes_are_restarted_at_once_without_loss_of_quorum
+scenario no_restart_if_the_installed_version_rejects_the_configuration
+scenario no_restart_if_the_disk_cannot_be_found
+scenario no_restart_during_a_change_of_disk
+scenario no_restart_with_a_watchdog
+scenario sole_survivor_is_neither_restarted_nor_stopped
 tap_done

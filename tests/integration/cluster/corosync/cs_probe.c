@@ -312,8 +312,8 @@ int main(int argc, char **argv)
 	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* cannot fail on a fresh stream */
 	if (strcmp(argv[1], "--facts") == 0)
 		return cs_config_read_once((uint32_t)strtoul(argv[2], NULL, 10));
-	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), (struct qd_ring_id){ 0 },
-		      &(struct cs_disk){ 0 }, "/run/cs_probe.settled", &cs);
+	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), &(struct cs_disk){ 0 },
+		      "/run/cs_probe.settled", &cs);
 	if (rc < 0) {
 		fprintf(stderr, "cs_probe: %s\n", strerror(-rc));
 		return 1;

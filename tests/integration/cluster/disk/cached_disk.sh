@@ -12,7 +12,7 @@ direct_io() { losetup --direct-io="$1" "$(sed -n 3p "$RIG_ST/lun.loops")"; }
 
 running_daemon_continues_when_direct_io_is_switched_off() {
 	direct_io off
-	refute node_exec 3 "$RIG_BUILD/qdisk-tool" reexec 2> "$RIG_ST/refusal"
+	refute node_exec 3 "$RIG_BUILD/qdiskd" -n 2> "$RIG_ST/refusal"
 	grep -qF 'losetup --direct-io=on' "$RIG_ST/refusal"
 	await 5 agree 1 2 3
 }

@@ -78,7 +78,7 @@ restart_keeps_retrying_when_disk_is_missing() {
 	await 20 service_gone
 	qdiskd_stop 1
 	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
-	as_service QDISKD_HERITAGE="0 0 0 0 0 2 0 0"
+	as_service QDISKD_RESTARTED="0 0"
 	await 30 node_exec 2 grep -q "no device has the label 'rig'" /run/qdiskd/refused
 	service_runs
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig

@@ -110,7 +110,8 @@ node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
 	run 1 fence_node n2
 	said "fence n2 success, cut off from shared storage"
 	await 20 has_problem 1 "critical fence-device"
-	run 2 qdisk-tool reexec
+	qdiskd_stop 2
+	qdiskd_start 2
 	await 20 has_problem 2 "critical storage-access"
 	[ ! -e "$RIG_ST/key-n2" ]
 	run 2 fence_node -U

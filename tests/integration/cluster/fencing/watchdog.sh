@@ -86,24 +86,20 @@ coordinated_restart_completes_when_a_path_hangs_meanwhile() {
 	await $((10 + RIG_MASTER_S)) agree 1 2
 }
 
-# Remove the watchdog from one node's configuration and add it again. This does not concern the
-# other nodes, so the node restarts without waiting for them.
-watchdog_change_restarts_only_the_local_daemon() {
-	local starts armed
-	starts=$(log_count 1 "Quorum Daemon Initializing")
-	armed=$(log_count 1 "armed, timeout 1 s")
+# The watchdog is removed from one node's configuration. The daemon must keep petting it.
+watchdog_change_requires_a_restart() {
+	local pets
 	cp "$RIG_ST/n1/cluster.conf" "$RIG_ST/with-watchdog"
 	sed -i 's|watchdog="/run/dog/watchdog"||' "$RIG_ST/n1/cluster.conf"
-	service_signal qdiskd 1 HUP
-	await $((10 + RIG_MASTER_S)) log_grown 1 "Quorum Daemon Initializing" "$starts"
-	await 2 dog_last 1 disarmed
-	await $RIG_MASTER_S agree 1 2
+	node_exec 1 "$RIG_BUILD/qdisk-tool" reload | grep -q "restart required to apply watchdog;"
+	pets=$(dog_pets 1)
+	await 10 petted_since 1 $((pets + 2))
 	cp "$RIG_ST/with-watchdog" "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
-	await $((10 + RIG_MASTER_S)) log_grown 1 "armed, timeout 1 s" "$armed"
-	await $RIG_MASTER_S agree 1 2
+	await 10 status_is 1 .restart null
 	refute dog_logged 1 expired
 }
+petted_since() { [ "$(dog_pets "$1")" -gt "$2" ]; }
 
 watchdog_resets_a_node_whose_daemon_was_killed() {
 	qdiskd_kill 2
@@ -237,7 +233,7 @@ scenario_long watchdog_expires_when_disk_returns_only_for_peer
 scenario clean_stop_disarms_the_watchdog
 scenario coordinated_restart_rearms_the_watchdog
 scenario_long coordinated_restart_completes_when_a_path_hangs_meanwhile
-scenario watchdog_change_restarts_only_the_local_daemon
+scenario watchdog_change_requires_a_restart
 scenario watchdog_resets_a_node_whose_daemon_was_killed
 scenario self_fence_that_cannot_reboot_leaves_the_watchdog_armed
 scenario watchdog_resets_a_node_whose_daemon_is_stalled

@@ -126,7 +126,7 @@ all_requests_rejected() {
 	local request reply victim
 	victim=n$(others "$1")
 	for request in fence{,-wait,-poison-pill,-power,-ack,-done,-done-fabric,-incarnation,-heartbeat}" $victim" fence-list fence-missing \
-		"fence-tested 1 13 broken" {reexec,reload,maintenance}-wait reexec reload "maintenance 60"; do
+		"fence-tested 1 13 broken" {reload,maintenance}-wait reload "maintenance 60"; do
 		reply=$(user_sends "$1" "$2" "$request")
 		[ "$reply" = "refused only root may make this request" ] || { diag "$2: $request: $reply"; return 1; }
 	done
