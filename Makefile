@@ -87,17 +87,14 @@ qdisk-readconf_main := qdiskd/config/readconf.c
 qdisk-check-agents_main := qdiskd/config/check_agents.c
 qdisk-fence-helper_main := qdiskd/agents/fence_helper.c
 qdisk-query-device_main := qdiskd/pacemaker/query_device.c
-qdisk-bundle_main := qdiskd/setup/bundle.c
 qdisk-setup-helper_main := qdiskd/setup/helper.c
-qdisk-relay_main := qdiskd/setup/relay.c
-qdisk-settings_main := qdiskd/setup/settings.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
 cman_tool_main := cman-shim/cman_tool/main.c
 fence_node_main := cman-shim/fence_node.c
 
-programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-bundle qdisk-setup-helper qdisk-relay qdisk-settings mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-setup qdisk-add qdisk-change qdisk-change-node qdisk-setup-common qdisk-cib qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report qdisk-redact
+programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
+scripts := qdisk-setup qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report qdisk-redact
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -257,7 +254,7 @@ install: all
 	$(foreach p,$(old_programs),$(CC) $(all_cflags) $(all_ldflags) -o $(DESTDIR)$(sbindir)/$p \
 		$(call obj,$($p_main)) $B/libqdisk.a -L$B -lcman $(libs) &&) true
 	$(INSTALL) -D -m 755 $B/check_qdisk $(DESTDIR)$(pluginsdir)/check_qdisk
-	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-bundle qdisk-setup-helper qdisk-relay qdisk-settings $(scripts)) \
+	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-setup-helper $(scripts)) \
 		qdiskd/packages/qdisk-package-hook $(DESTDIR)$(libexecdir)
 	$(INSTALL) -d $(DESTDIR)$(schemadir)
 	$(INSTALL) -m 644 $B/cluster.rng $(DESTDIR)$(schemadir)

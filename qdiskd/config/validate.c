@@ -176,7 +176,7 @@ int config_names_device(const struct qd_config *config, char *error, size_t erro
 		(void)snprintf(error, error_size,
 			       "corosync.conf: quorum.device.qdisk has neither label nor device, "
 			       "so no quorum disk is configured; set one of them, or run "
-			       "'qdisk-tool add' to add a quorum disk");
+			       "'qdisk-tool add-disk' to add a quorum disk");
 		return -ENODEV;
 	}
 	if (config->quorumd_line == 0) {

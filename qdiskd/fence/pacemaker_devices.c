@@ -54,27 +54,6 @@ struct examination {
 
 /* ---- Devices and levels ---- */
 
-/* Copy the first ID of a list that is separated by commas, and advance the list. */
-static bool id_next(const char **list, char ret_id[QD_NODE_NAME_LEN])
-{
-	const size_t size = strcspn(*list += strspn(*list, ", "), ", ");
-
-	(void)snprintf(ret_id, QD_NODE_NAME_LEN, "%.*s", (int)size, *list);
-	*list += size;
-	return size > 0;
-}
-
-static bool list_has(const char *list, const char *id)
-{
-	char other[QD_NODE_NAME_LEN];
-
-	while (id_next(&list, other)) {
-		if (strcmp(other, id) == 0)
-			return true;
-	}
-	return false;
-}
-
 static const char *agent_of(const struct device *device)
 {
 	return device->hint ? device->hint->agent : "not in the CIB";
@@ -129,7 +108,7 @@ static void devices_add(struct examination *x, const char *list)
 {
 	char id[QD_NODE_NAME_LEN];
 
-	while (id_next(&list, id))
+	while (cib_list_next(&list, id))
 		device_add(x, id);
 }
 
@@ -158,7 +137,7 @@ static enum health level_health(const struct examination *x, const char *list)
 	enum health health = AUXILIARY, limit = WORKS;
 	char id[QD_NODE_NAME_LEN];
 
-	while (id_next(&list, id)) {
+	while (cib_list_next(&list, id)) {
 		const struct device *device = device_find(x, id);
 
 		if (device && is_kdump(agent_of(device)))
@@ -250,7 +229,7 @@ static bool devices_list(struct examination *x)
 
 	devices_select(x, listed);
 	for (struct device *device = x->device; device < x->device + x->count; device++) {
-		if (device->health == SILENT && !list_has(listed, device->id))
+		if (device->health == SILENT && !cib_list_has(listed, device->id))
 			device_set(device, FAILS,
 				   "FAILS: Pacemaker on this node cannot use it for that node");
 	}
@@ -446,7 +425,7 @@ static enum fence_outcome keys_check(struct examination *x)
 	}
 	for (const struct cib_device *d = x->cib->device; d < x->cib->device + x->cib->device_count;
 	     d++) {
-		if (cib_device_uses_keys(d) && list_has(listed, d->id))
+		if (cib_device_uses_keys(d) && cib_list_has(listed, d->id))
 			device_add(x, d->id);
 	}
 	queries_run(x);

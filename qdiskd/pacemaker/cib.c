@@ -451,6 +451,26 @@ const struct cib_node *cib_node_find(const struct cib *cib, uint32_t id, const c
 	return with_id == 1 ? by_id : by_name;
 }
 
+bool cib_list_next(const char **list, char ret_id[QD_NODE_NAME_LEN])
+{
+	const size_t size = strcspn(*list += strspn(*list, ", "), ", ");
+
+	(void)snprintf(ret_id, QD_NODE_NAME_LEN, "%.*s", (int)size, *list);
+	*list += size;
+	return size > 0;
+}
+
+bool cib_list_has(const char *list, const char *id)
+{
+	char other[QD_NODE_NAME_LEN];
+
+	while (cib_list_next(&list, other)) {
+		if (strcmp(other, id) == 0)
+			return true;
+	}
+	return false;
+}
+
 bool cib_same_resource(const char *id, const char *other)
 {
 	const size_t size = strcspn(id, ":");
@@ -470,6 +490,20 @@ const struct cib_device *cib_device_find(const struct cib *cib, const char *id)
 bool cib_device_targets(const struct cib_device *device, const struct cib_node *node)
 {
 	return !node || (device->targets & node->bit);
+}
+
+bool cib_device_is_used(const struct cib *cib, const struct cib_device *device,
+			const struct cib_node *node)
+{
+	bool has_levels = false, is_listed = false;
+
+	for (const struct cib_level *l = cib->level; l < cib->level + cib->level_count; l++) {
+		if (!(l->targets & node->bit))
+			continue;
+		has_levels = true;
+		is_listed |= cib_list_has(l->devices, device->id);
+	}
+	return cib_device_targets(device, node) && (is_listed || !has_levels);
 }
 
 bool cib_has_fencing(const struct cib *cib, const struct cib_node *node)

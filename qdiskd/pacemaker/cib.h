@@ -69,7 +69,7 @@ struct cib {
 	bool watchdog_fences;	  /* sbd is in use, and stonith-watchdog-timeout is not zero */
 	bool delayed_by_priority; /* priority-fencing-delay is not zero */
 	/* The administrator prefers the node that runs the services: priority-fencing-delay or
-	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add' moves the first property
+	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add-disk' moves the first property
 	 * to the second, which Pacemaker ignores. */
 	bool favors_services;
 	uint32_t timeout_ms; /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */
@@ -104,6 +104,12 @@ int cib_read(const char *path, struct cib *ret, char *error, size_t error_size);
  */
 const struct cib_node *cib_node_find(const struct cib *cib, uint32_t id, const char *name);
 
+/** Copy the first ID of a list that is separated by commas, and advance the list. False at its end. */
+bool cib_list_next(const char **list, char ret_id[QD_NODE_NAME_LEN]);
+
+/** Return true if such a list contains the ID. */
+bool cib_list_has(const char *list, const char *id);
+
 /** Return true if the IDs name one resource. The fencer lists a cloned device "f" as "f:0" too. */
 bool cib_same_resource(const char *id, const char *other);
 
@@ -112,6 +118,10 @@ const struct cib_device *cib_device_find(const struct cib *cib, const char *id);
 
 /** Return true if the device may fence the node. Any device may fence a `node` that is NULL. */
 bool cib_device_targets(const struct cib_device *device, const struct cib_node *node);
+
+/** Return true if the device may fence the node, and is in one of the node's levels if it has any. */
+bool cib_device_is_used(const struct cib *cib, const struct cib_device *device,
+			const struct cib_node *node);
 
 /** Return true if any device may fence the node, or if Pacemaker may use a watchdog instead. */
 bool cib_has_fencing(const struct cib *cib, const struct cib_node *node);

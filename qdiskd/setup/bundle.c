@@ -1,16 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * qdisk-bundle: passes a join bundle, a few small files, to the other nodes through the quorum
- * disk. It is run by qdisk-setup.
- *
- *	put DEVICE	encrypt standard input, write it as the bundle, and print the join code
- *	get DEVICE	read the join code from standard input, and print the decrypted contents
- *	wipe DEVICE	overwrite the bundle with zeros; does nothing if there is no bundle
- *	sign DEVICE	read a node ID from standard input, and record that this node has the files
- *	signed DEVICE	print the recorded node IDs, one per line
- *	uuid DEVICE	print the UUID of the disk label
- *
- * put and get accept a file as a further argument, whose first line is then the join code.
+ * The commands of qdisk-setup-helper that pass a join bundle, a few small files, to other nodes
+ * through the quorum disk; see helper.h.
  *
  * The bundle is stored in the spare slot that follows the last node's slot, so it is limited to
  * 4096 bytes. CMAN's format requires a disk to have this slot (72 KiB hold the label, 16 node slots
@@ -34,20 +25,19 @@
 
 #include "format/bytes.h"
 #include "disk/discover.h"
-#include "system/clock.h"
+#include "helper.h"
 
 /* Exit statuses. */
 enum {
 	BUNDLE_OK = 0,
 	BUNDLE_WRONG_CODE = 1, /* wrong join code, or the bundle was modified or copied */
-	BUNDLE_USAGE = 2,
-	BUNDLE_NONE = 3,      /* no bundle, no quorum disk label, or no UUID in the label */
-	BUNDLE_EXPIRED = 4,   /* the bundle has expired, or is dated too far in the future */
-	BUNDLE_IO_ERROR = 5,  /* an I/O or encryption error */
-	BUNDLE_TOO_LARGE = 6, /* the input does not fit into a bundle */
+	BUNDLE_NONE = 3,       /* no bundle, no quorum disk label, or no UUID in the label */
+	BUNDLE_EXPIRED = 4,    /* the bundle has expired, or is dated too far in the future */
+	BUNDLE_IO_ERROR = 5,   /* an I/O or encryption error */
+	BUNDLE_TOO_LARGE = 6,  /* the input does not fit into a bundle */
 };
 
-#define MAGIC	      "QDPARCL1"
+#define MAGIC	      "QDBUNDL1"
 #define KEY_BYTES     32
 #define SALT_BYTES    16
 #define NONCE_BYTES   12
@@ -55,7 +45,6 @@ enum {
 #define CODE_LETTERS  12u
 #define CODE_BYTES    258 /* a code of 256 characters from a file, a newline and a NUL */
 #define VALID_S	      900u
-#define SIGN_PAUSE_MS 2000
 #define SCRYPT_N      32768u /* 32 MiB and a tenth of a second for each guess */
 #define SCRYPT_MEMORY (64u << 20)
 
@@ -68,8 +57,7 @@ struct bundle {
 	qd_be32 length;		   /* bytes of `data` that are used */
 	uint8_t uuid[QD_UUID_LEN]; /* UUID of the disk label */
 	uint8_t tag[TAG_BYTES];
-	uint8_t data[QD_SLOT_BYTES - 88];
-	qd_be64 signers; /* bit mask of the nodes that have the files; not authenticated */
+	uint8_t data[QD_SLOT_BYTES - 80];
 };
 static_assert(sizeof(struct bundle) == QD_SLOT_BYTES, "a bundle must fill exactly one slot");
 
@@ -290,36 +278,6 @@ static int wipe(const struct place *place)
 	return result == BUNDLE_OK ? bundle_write(place, &nothing) : result;
 }
 
-/*
- * Record that a node has received the files. Another node that does the same at the same moment may
- * overwrite the update, so read the bundle back after a pause and repeat until the bit is set.
- */
-static int sign(const struct place *place)
-{
-	struct bundle p;
-	unsigned id;
-	int result = scanf("%u", &id) == 1 && qd_bit(id) ? bundle_read(place, &p) : BUNDLE_USAGE;
-
-	while (result == BUNDLE_OK && !qd_has(qd_get_be64(p.signers), id)) {
-		qd_put_be64(&p.signers, qd_get_be64(p.signers) | qd_bit(id));
-		result = bundle_write(place, &p);
-		clock_pause(SIGN_PAUSE_MS + 50 * (int)id);
-		if (result == BUNDLE_OK && bundle_read(place, &p) != BUNDLE_OK)
-			break; /* the bundle was wiped because all nodes have joined */
-	}
-	return result;
-}
-
-static int signers(const struct place *place)
-{
-	struct bundle p;
-	int result = bundle_read(place, &p);
-
-	for_each_node (id, result == BUNDLE_OK ? qd_get_be64(p.signers) : 0)
-		(void)printf("%u\n", id);
-	return result;
-}
-
 static int uuid(const struct place *place)
 {
 	char text[DISCOVER_UUID_MAX];
@@ -329,27 +287,31 @@ static int uuid(const struct place *place)
 										    : BUNDLE_NONE;
 }
 
-int main(int argc, char **argv)
+static int command_run(int (*command)(const struct place *place), char **args)
 {
-	static const struct {
-		const char *name;
-		int (*run)(const struct place *place);
-	} commands[] = { { "put", put },   { "get", get },	  { "wipe", wipe },
-			 { "sign", sign }, { "signed", signers }, { "uuid", uuid } };
+	struct place place;
+	const int result = place_find(args[0], &place);
 
-	for (size_t i = 0; (argc == 3 || argc == 4) && i < sizeof(commands) / sizeof(commands[0]);
-	     i++) {
-		struct place place;
-		int result;
+	place.code_file = args[1];
+	return result == BUNDLE_OK ? command(&place) : result;
+}
 
-		if (strcmp(argv[1], commands[i].name) != 0)
-			continue;
-		result = place_find(argv[2], &place);
-		place.code_file = argv[3];
-		return result == BUNDLE_OK ? commands[i].run(&place) : result;
-	}
-	(void)fprintf(
-		stderr,
-		"usage: qdisk-bundle put|get|wipe|sign|signed|uuid DEVICE; run by qdisk-tool\n");
-	return BUNDLE_USAGE;
+int helper_bundle_put(char **args)
+{
+	return command_run(put, args);
+}
+
+int helper_bundle_get(char **args)
+{
+	return command_run(get, args);
+}
+
+int helper_bundle_wipe(char **args)
+{
+	return command_run(wipe, args);
+}
+
+int helper_uuid(char **args)
+{
+	return command_run(uuid, args);
 }

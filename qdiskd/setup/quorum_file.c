@@ -130,62 +130,7 @@ int quorum_file_nodes(FILE *in, FILE *out)
 	return walk_done(&w);
 }
 
-int quorum_file_comments(FILE *in, FILE *out)
-{
-	struct walk w = { .in = in };
-
-	while (walk_next(&w)) {
-		if (w.line.comment)
-			fprintf(out, "%s\n", w.line.comment);
-	}
-	return walk_done(&w);
-}
-
-int quorum_file_add_node(FILE *in, const struct setup_node *node, FILE *out)
-{
-	struct walk w = { .in = in };
-	bool added = false;
-	int error;
-
-	while (walk_next(&w)) {
-		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.votes") ||
-		    walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.expected_votes") ||
-		    walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.device.votes"))
-			continue;
-		if (!added && walk_is_at(&w, COROSYNC_LINE_END, "nodelist")) {
-			generate_node_section(node, out);
-			added = true;
-		}
-		fputs(w.text, out);
-	}
-	error = walk_done(&w);
-	return error == 0 && !added ? -ENODATA : error;
-}
-
-int quorum_file_edit(FILE *in, char *const *remove, const char *section, const char *append,
-		     FILE *out)
-{
-	struct walk w = { .in = in };
-	bool appended = false;
-	int error;
-
-	while (walk_next(&w)) {
-		bool keep = true;
-
-		for (char *const *name = remove; *name; name++)
-			keep = keep && !walk_is_within(&w, *name);
-		if (!appended && walk_is_at(&w, COROSYNC_LINE_END, section)) {
-			fputs(append, out);
-			appended = true;
-		}
-		if (keep)
-			fputs(w.text, out);
-	}
-	error = walk_done(&w);
-	return error == 0 && !appended ? -ENODATA : error;
-}
-
-static void disk_test_node_begin(unsigned node_id, const char *host, FILE *out)
+static void trial_node_begin(unsigned node_id, const char *host, FILE *out)
 {
 	fprintf(out, "node {\nnodeid: %u\nring0_addr: 127.0.0.%u\n", node_id, node_id);
 	if (node_id == 1)
@@ -208,7 +153,7 @@ int quorum_file_trial(FILE *in, const char *host, FILE *out)
 	      out);
 	while (walk_next(&w)) {
 		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
-			disk_test_node_begin(++node_id, host, out);
+			trial_node_begin(++node_id, host, out);
 		else if (walk_is_within(&w, "quorum") || strcmp(w.key, "nodelist") == 0 ||
 			 walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes") ||
 			 walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
@@ -249,27 +194,41 @@ int quorum_file_value(FILE *in, const char *key, char *ret_value, size_t size)
 
 /* Where a key belongs in a file. */
 struct place {
-	/* The line of the key, or else the last line of its innermost existing section; 0 if none. */
+	/* The line of the key, or else the line before which it is added: the first subsection or the
+	 * end of its innermost existing section. 0 if there is no such section. */
 	unsigned line;
+	size_t known;	 /* the length of the part of the key that the file already has */
 	char indent[16]; /* one level of the file's indentation */
 };
+
+/* If the key could be added before the current line, return the length of the section's name. */
+static size_t section_length(const struct walk *w, const char *key)
+{
+	const bool begins = w->line.kind == COROSYNC_LINE_BEGIN;
+	const size_t length = begins ? w->key_length[w->depth - 1] : strlen(w->key);
+
+	if (strncmp(key, w->key, length) != 0 || key[length] != '.')
+		return 0;
+	if (begins)
+		return strchr(key + length + 1, '.') ? 0 : length;
+	return w->line.kind == COROSYNC_LINE_END ? length : 0;
+}
 
 static struct place place_find(FILE *in, const char *key)
 {
 	struct walk w = walk_from_start(in);
 	struct place place = { .indent = "\t" };
-	size_t best = 0;
 
 	for (unsigned line = 1; walk_next(&w); line++) {
-		const size_t length = strlen(w.key);
-		const bool ends_section = w.line.kind == COROSYNC_LINE_END &&
-					  strncmp(key, w.key, length) == 0 && key[length] == '.';
+		const size_t known = walk_is_at(&w, COROSYNC_LINE_VALUE, key)
+					     ? strlen(key)
+					     : section_length(&w, key);
 
 		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.provider"))
 			(void)snprintf(place.indent, sizeof(place.indent), "%.*s",
 				       (int)strspn(w.text, " \t"), w.text);
-		if (length > best && (ends_section || walk_is_at(&w, COROSYNC_LINE_VALUE, key))) {
-			best = length;
+		if (known > place.known) {
+			place.known = known;
 			place.line = line;
 		}
 	}
@@ -302,28 +261,51 @@ static void value_add(const struct place *place, unsigned depth, const char *nam
 	}
 }
 
-int quorum_file_set(FILE *in, const char *key, const char *value, FILE *out)
+static int value_set(FILE *in, const char *key, const char *value, FILE *out)
 {
 	const struct place place = place_find(in, key);
 	struct walk w = walk_from_start(in);
 	int error;
 
-	for (unsigned line = 1; walk_next(&w); line++) {
-		const bool is_key = walk_is_at(&w, COROSYNC_LINE_VALUE, key);
+	for (unsigned line = 1, depth = 0; walk_next(&w); line++, depth = w.depth) {
 		const bool gets_value = line == place.line && value[0];
 
-		if (gets_value && is_key)
+		if (gets_value && walk_is_at(&w, COROSYNC_LINE_VALUE, key))
 			fprintf(out, "%.*s: %s\n", (int)strcspn(w.text, ":"), w.text, value);
 		else if (gets_value)
-			value_add(&place, w.depth + 1, key + strlen(w.key) + 1, value, out);
-		if (!is_key)
+			value_add(&place, depth, key + place.known + 1, value, out);
+		if (!walk_is_within(&w, key))
 			fputs(w.text, out);
 	}
 	error = walk_done(&w);
 	return error == 0 && place.line == 0 ? -ENODATA : error;
 }
 
-/* ---- Removing a node ---- */
+/* ---- The nodelist ---- */
+
+int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs)
+{
+	struct walk w = walk_from_start(in);
+
+	memset(cs->node, 0, sizeof(cs->node));
+	cs->node_count = 0;
+	while (walk_next(&w) && cs->node_count < QD_NODE_MAX) {
+		__typeof__(cs->node[0]) *node = &cs->node[cs->node_count];
+
+		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
+			node->votes = 1;
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
+			node->node_id = (uint32_t)strtoul(w.line.value, NULL, 10);
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes"))
+			node->votes = (uint32_t)strtoul(w.line.value, NULL, 10);
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.name") ||
+			 (!node->name[0] && walk_is_at_address(&w)))
+			(void)snprintf(node->name, sizeof(node->name), "%s", w.line.value);
+		else if (walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
+			cs->node_count++;
+	}
+	return walk_done(&w);
+}
 
 /* Return the position of a node in the nodelist, counting from 1, or 0 if it is not listed. */
 static unsigned node_position(FILE *in, uint32_t node_id)
@@ -340,12 +322,7 @@ static unsigned node_position(FILE *in, uint32_t node_id)
 	return walk_done(&w) == 0 ? position : 0;
 }
 
-bool quorum_file_has_node(FILE *in, uint32_t node_id)
-{
-	return node_position(in, node_id) != 0;
-}
-
-int quorum_file_remove_node(FILE *in, uint32_t node_id, FILE *out)
+static int node_remove(FILE *in, uint32_t node_id, FILE *out)
 {
 	const unsigned position = node_position(in, node_id);
 	struct walk w = walk_from_start(in);
@@ -357,4 +334,50 @@ int quorum_file_remove_node(FILE *in, uint32_t node_id, FILE *out)
 			fputs(w.text, out);
 	}
 	return walk_done(&w);
+}
+
+/* Write the section of a node. `words` is "ID NAME ADDRESS...", and is modified. */
+static void node_write(const struct place *place, char *words, FILE *out)
+{
+	const char *id = strsep(&words, " "), *name = strsep(&words, " ");
+	char key[KEY_MAX];
+
+	fprintf(out, "%snode {\n", place->indent);
+	value_add(place, 2, "name", name ? name : "", out);
+	value_add(place, 2, "nodeid", id, out);
+	for (unsigned link = 0; words; link++) {
+		(void)snprintf(key, sizeof(key), "ring%u_addr", link);
+		value_add(place, 2, key, strsep(&words, " "), out);
+	}
+	fprintf(out, "%s}\n", place->indent);
+}
+
+static int node_add(FILE *in, char *words, FILE *out)
+{
+	/* No file has this section, so its place is the end of the nodelist. */
+	const struct place place = place_find(in, "nodelist.new.node");
+	const bool is_new = node_position(in, (uint32_t)strtoul(words, NULL, 10)) == 0;
+	struct walk w = walk_from_start(in);
+	int error;
+
+	for (unsigned line = 1; walk_next(&w); line++) {
+		if (is_new && line == place.line)
+			node_write(&place, words, out);
+		fputs(w.text, out);
+	}
+	error = walk_done(&w);
+	return error == 0 && place.line == 0 ? -ENODATA : error;
+}
+
+int quorum_file_edit(FILE *in, char *edit, FILE *out)
+{
+	const char *key = strsep(&edit, "=");
+
+	if (!edit)
+		return -ENODATA;
+	if (strcmp(key, "add-node") == 0)
+		return node_add(in, edit, out);
+	if (strcmp(key, "remove-node") == 0)
+		return node_remove(in, (uint32_t)strtoul(edit, NULL, 10), out);
+	return value_set(in, key, edit, out);
 }

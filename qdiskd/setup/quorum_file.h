@@ -11,38 +11,16 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "generate.h"
+#include "qd_config.h"
 
 /** Print the value of `key`, one line for each time that the file sets it. */
 int quorum_file_get(FILE *in, const char *key, FILE *out);
-
-/**
- * Copy the file with changes.
- *
- * @param remove   NULL-terminated list of keys and whole sections to leave out
- * @param section  the name of a section, such as "quorum"
- * @param append   lines, each with its newline, to add at the end of that section; may be ""
- * @return as above, or -ENODATA if the file does not have that section
- */
-int quorum_file_edit(FILE *in, char *const *remove, const char *section, const char *append,
-		     FILE *out);
 
 /**
  * Print a line "NAME ADDRESS ID" for each node that has an address. ADDRESS is the first one in the
  * node's section, and also serves as the NAME of a node without a name. ID is empty if not set.
  */
 int quorum_file_nodes(FILE *in, FILE *out);
-
-/** Print the text of each comment line, without the '#' and the surrounding blanks. */
-int quorum_file_comments(FILE *in, FILE *out);
-
-/**
- * Copy the file with a node added to the nodelist. The keys votes and expected_votes are left out
- * of the quorum section, so that corosync derives them from the nodelist.
- *
- * @return as above, or -ENODATA if the file has no nodelist
- */
-int quorum_file_add_node(FILE *in, const struct setup_node *node, FILE *out);
 
 /**
  * Write a configuration on which an isolated corosync can try the quorum section.
@@ -62,20 +40,21 @@ int quorum_file_list(FILE *in, FILE *out);
 /** Copy the last value of `key` to `ret_value`, which is unchanged if the file lacks the key. */
 int quorum_file_value(FILE *in, const char *key, char *ret_value, size_t size);
 
+/** Replace the nodelist of `cs` with that of the file. Nodes beyond QD_NODE_MAX are left out. */
+int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs);
+
 /**
- * Copy the file with `key` set to `value`, or without the key if the value is "".
+ * Copy the file with one edit. An edit that has already been made changes nothing.
  *
- * An existing key keeps its place. A new one is added at the end of its section, which is created if
- * necessary.
+ *	KEY=VALUE			Set a key. An existing one keeps its place. A new one follows
+ *					the keys of its section, which is created if necessary.
+ *	KEY=				Remove a key, or a whole section.
+ *	add-node=ID NAME ADDRESS...	Add a node, with one address for each link from link 0.
+ *	remove-node=ID			Remove a node.
  *
- * @return as above, or -ENODATA if even the key's outermost section is missing
+ * @param edit  the text of the edit, which is modified
+ * @return as above, or -ENODATA if the edit has no '=', or its outermost section is missing
  */
-int quorum_file_set(FILE *in, const char *key, const char *value, FILE *out);
-
-/** Return true if the nodelist has a node with this ID. */
-bool quorum_file_has_node(FILE *in, uint32_t node_id);
-
-/** Copy the file without the section of the node with this ID, if there is one. */
-int quorum_file_remove_node(FILE *in, uint32_t node_id, FILE *out);
+int quorum_file_edit(FILE *in, char *edit, FILE *out);
 
 #endif

@@ -1,36 +1,36 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * qdisk-relay: carries the requests of `qdisk-tool set` and `qdisk-tool remove-node` to the nodes,
- * over corosync. See qdisk-admin(7), "The relay service".
- *
- *	serve		answer the requests for this node by running qdisk-change-node
- *	call ID TEXT	send a request to the node with this ID, and print its reply
+ * The commands of qdisk-setup-helper that use corosync's process groups: the relay, which carries
+ * requests to qdisk-change-node on other nodes, and the lock for changes. See helper.h, and
+ * qdisk-admin(7), "The relay service".
  *
  * Users other than root may have access to corosync, so each message is authenticated with a key
  * that is derived from corosync's key file. To prevent replays, a request must contain the server's
  * current challenge, a random number that is valid once. A call therefore takes four messages: the
  * request, the challenge, the request with the challenge, and the reply.
- *
- * The exit status is 0 if the request has succeeded, 2 for a usage error, and otherwise 1.
  */
 #include <corosync/cpg.h>
 #include <errno.h>
 #include <openssl/crypto.h>
 #include <openssl/hmac.h>
 #include <openssl/rand.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "command.h"
 #include "config/config.h"
 #include "corosync/ipc_auth.h"
+#include "helper.h"
 #include "quorum_file.h"
 #include "system/clock.h"
 #include "system/libexec.h"
 
 #define GROUP	     "qdisk-relay-1" /* an incompatible message format needs a new name */
+#define LOCK_GROUP   "qdisk-lock"
 #define MAC_BYTES    32
 #define NONCE_BYTES  16
 #define KEY_FILE_MIN 128u /* bytes; corosync has the same limits */
@@ -58,6 +58,8 @@ struct relay {
 	uint32_t local_id;
 	uint32_t server_id; /* messages about any other server are ignored */
 	bool server_left;   /* no process on the server's node is in the group */
+	bool joined;	    /* the group has reported its members at least once */
+	uint32_t other_id;  /* the node of another member at that time; 0 if there was none */
 	bool received;	    /* `message` is new; it has not been authenticated yet */
 	struct message message;
 	uint32_t sender_id;
@@ -122,10 +124,8 @@ static bool message_is_authentic(const struct relay *r)
 
 static void require(bool succeeded, const char *action)
 {
-	if (succeeded)
-		return;
-	fprintf(stderr, "qdisk-relay could not %s\n", action);
-	exit(1);
+	if (!succeeded)
+		helper_fail("could not %s", action);
 }
 
 static struct relay *relay_of(cpg_handle_t cpg)
@@ -158,8 +158,12 @@ static void on_members(cpg_handle_t cpg, const struct cpg_name *group,
 	unsigned processes = 0;
 
 	(void)group, (void)left, (void)left_count, (void)joined, (void)joined_count;
-	for (size_t i = 0; i < member_count; i++)
-		processes += members[i].nodeid == r->server_id;
+	for (const struct cpg_address *m = members; m < members + member_count; m++) {
+		processes += m->nodeid == r->server_id;
+		if (!r->joined && (m->nodeid != r->local_id || m->pid != (uint32_t)getpid()))
+			r->other_id = m->nodeid;
+	}
+	r->joined = true;
 
 	/* A caller on the server's node is a member too. */
 	r->server_left = processes <= (r->server_id == r->local_id ? 1u : 0u);
@@ -174,13 +178,14 @@ static bool should_retry(cs_error_t rc, unsigned *tries)
 	return true;
 }
 
-static void relay_open(struct relay *r)
+static void relay_open(struct relay *r, const char *name)
 {
 	cpg_callbacks_t callbacks = { .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_members };
-	const struct cpg_name group = { .length = sizeof(GROUP) - 1, .value = GROUP };
+	struct cpg_name group = { .length = (uint32_t)strlen(name) };
 	unsigned tries = 0;
 	cs_error_t rc;
 
+	(void)snprintf(group.value, sizeof(group.value), "%s", name);
 	do
 		rc = cpg_initialize(&r->cpg, &callbacks);
 	while (should_retry(rc, &tries));
@@ -267,12 +272,14 @@ static void request_answer(struct relay *r, uint8_t challenge[NONCE_BYTES])
 	relay_send(r, &reply);
 }
 
-__attribute__((noreturn)) static void serve(struct relay *r)
+int helper_relay_serve(char **args)
 {
+	static struct relay relay, *const r = &relay;
 	uint8_t challenge[NONCE_BYTES];
 
+	(void)args;
 	nonce_create(challenge);
-	relay_open(r);
+	relay_open(r, GROUP);
 	r->server_id = r->local_id;
 	for (;;) {
 		if (relay_receive(r, -1) && r->message.type == REQUEST)
@@ -312,28 +319,54 @@ static bool call(struct relay *r, uint8_t server_id, const char *text)
 	r->server_id = server_id;
 	if (!key_load(r))
 		return false;
-	relay_open(r);
+	relay_open(r, GROUP);
 	if (!exchange(r, &request, CHALLENGE_MS))
 		return false;
 	memcpy(request.challenge, r->message.challenge, NONCE_BYTES);
 	if (!exchange(r, &request, HANDLER_MS + CHALLENGE_MS))
 		return false;
 	if (r->message.type == CHALLENGE)
-		fputs("another command is changing the cluster; wait until it has finished\n",
-		      stderr);
+		fputs("the relay was busy with another request; run the command again\n", stderr);
 	fputs(r->message.text, stdout);
 	return r->message.type == SUCCEEDED;
 }
 
-int main(int argc, char **argv)
+int helper_relay_call(char **args)
 {
 	static struct relay relay;
-	const unsigned long id = argc == 4 ? strtoul(argv[2], NULL, 10) : 0;
+	const unsigned long id = strtoul(args[0], NULL, 10);
 
-	if (argc == 2 && strcmp(argv[1], "serve") == 0)
-		serve(&relay);
-	if (id >= 1 && id <= QD_NODE_MAX && strcmp(argv[1], "call") == 0)
-		return call(&relay, (uint8_t)id, argv[3]) && fflush(stdout) == 0 ? 0 : 1;
-	fputs("qdisk-relay is internal; use qdisk-tool set or remove-node\n", stderr);
-	return 2;
+	require(id >= 1 && id <= QD_NODE_MAX, "send a request to a node with such an ID");
+	return call(&relay, (uint8_t)id, args[1]) ? 0 : 1;
+}
+
+/* ---- The lock ---- */
+
+/*
+ * A process has the lock if it joins the group while that is empty. All nodes see the joins in the
+ * same order, and corosync removes a process from the group when it or its node dies.
+ */
+int helper_lock(char **args)
+{
+	static struct relay relay;
+	struct pollfd closed = { .fd = STDOUT_FILENO };
+
+	(void)args;
+
+	/* The caller needs the lock while it reverts a change because of such a signal. */
+	(void)signal(SIGINT, SIG_IGN);
+	(void)signal(SIGTERM, SIG_IGN);
+	(void)signal(SIGHUP, SIG_IGN);
+	relay_open(&relay, LOCK_GROUP);
+	for (unsigned tries = 0; !relay.joined; tries++) {
+		require(tries < CHALLENGE_MS / RETRY_MS, "join its process group in corosync");
+		(void)relay_receive(&relay, RETRY_MS);
+	}
+	if (relay.other_id) {
+		printf("%u\n", relay.other_id);
+		return 1;
+	}
+	require(puts("locked") >= 0 && fflush(stdout) == 0, "report the lock");
+	(void)poll(&closed, 1, -1);
+	return 0;
 }

@@ -1,61 +1,34 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * qdisk-settings: edits a copy of corosync.conf, and predicts what qdiskd on this node would make of
- * it. It is run by qdisk-change and qdisk-change-node.
- *
- *	set FILE KEY VALUE	print the file with this value; an empty VALUE removes the key
- *	remove-node FILE ID	print the file without this node
- *	list FILE		print "KEY=VALUE" for each value in the file
- *	is-known NAME		succeed if the section quorum.device.qdisk can have this setting
- *
- * The following commands need a running corosync.
- *
- *	timeouts FILE		print the timeout and the sync_timeout that suit the file's timings
- *	check FILE		succeed if qdiskd would accept the file; print errors and warnings
- *	heuristics FILE OLD	succeed if the score is sufficient, and no heuristic fails unless
- *				the file OLD has it too
- *	loaded FILE		succeed if corosync is running with the file's timeouts and nodes
- *
- * The exit status is 0, or 1 with the reason on standard error, or 2 for a usage error.
+ * The commands of qdisk-setup-helper that read or edit a corosync.conf, or predict what qdiskd on
+ * this node would make of it; see helper.h.
  */
 #include <errno.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/utsname.h>
 
 #include "command.h"
 #include "config/clusterconf.h"
 #include "config/config.h"
 #include "corosync/cs.h"
+#include "helper.h"
 #include "qd_params.h"
 #include "qd_score.h"
 #include "quorum_file.h"
 
-#define COROSYNC_TIMEOUT_MS 10000u
 /* The defaults of corosync 3.1; see corosync.conf(5). */
 #define TOKEN_DEFAULT_MS	     3000u
 #define TOKEN_COEFFICIENT_DEFAULT_MS 650u
 
 /* What qdiskd would work with after corosync has reloaded a file. */
 struct prediction {
-	struct qd_cs_config running, corosync; /* corosync's values now, and after the reload */
+	struct qd_cs_config corosync;
 	struct qd_config config;
 	struct qd_params params;
 	struct qd_findings findings;
 };
-
-/* Print the reason for a failure, and exit with status 1. */
-__attribute__((format(printf, 1, 2), noreturn)) static void fail(const char *format, ...)
-{
-	va_list args;
-
-	va_start(args, format);
-	vfprintf(stderr, format, args);
-	va_end(args);
-	fputc('\n', stderr);
-	exit(1);
-}
 
 /* ---- Reading the file ---- */
 
@@ -64,7 +37,7 @@ static FILE *file_open(const char *path)
 	FILE *in = fopen(path, "re");
 
 	if (!in)
-		fail("%s cannot be read: %s", path, strerror(errno));
+		helper_fail("%s cannot be read: %s", path, strerror(errno));
 	return in;
 }
 
@@ -72,9 +45,17 @@ static FILE *file_open(const char *path)
 static void file_require(int error)
 {
 	if (error != 0)
-		fail("corosync.conf: %s", error == -EINVAL
-						  ? "the braces of its sections do not match"
-						  : strerror(-error));
+		helper_fail("corosync.conf: %s", error == -EINVAL
+							 ? "the braces of its sections do not match"
+							 : strerror(-error));
+}
+
+/* Close the file after a quorum_file_*() function has returned `error`. Returns the exit status. */
+static int file_done(FILE *in, int error)
+{
+	(void)fclose(in); /* read only */
+	file_require(error);
+	return 0;
 }
 
 static uint32_t file_number(FILE *in, const char *key, uint32_t otherwise)
@@ -87,7 +68,7 @@ static uint32_t file_number(FILE *in, const char *key, uint32_t otherwise)
 		return otherwise;
 	value = strtoull(text, &end, 10);
 	if (*end || value > INT32_MAX)
-		fail("corosync.conf: %s: '%s' is not a valid number", key, text);
+		helper_fail("corosync.conf: %s: '%s' is not a valid number", key, text);
 	return (uint32_t)value;
 }
 
@@ -98,34 +79,79 @@ static void config_read(const char *path, struct qd_config *ret)
 	size_t size = 0;
 
 	if (getdelim(&text, &size, '\0', in) <= 0)
-		fail("%s is empty or cannot be read", path);
+		helper_fail("%s is empty or cannot be read", path);
 	(void)fclose(in); /* read only */
 	if (clusterconf_corosync_file(text, ret, error, sizeof(error)) != 0)
-		fail("%s", error);
+		helper_fail("%s", error);
 	free(text);
 }
 
-/* Remove the nodes that the file does not list. */
-static void nodes_predict(FILE *in, struct qd_cs_config *cs)
-{
-	uint32_t count = 0;
+/* ---- The text ---- */
 
-	for (uint32_t i = 0; i < cs->node_count; i++) {
-		if (quorum_file_has_node(in, cs->node[i].node_id))
-			cs->node[count++] = cs->node[i];
-	}
-	cs->node_count = count;
+int helper_get(char **args)
+{
+	FILE *in = file_open(args[0]);
+
+	return file_done(in, quorum_file_get(in, args[1], stdout));
 }
 
-static void corosync_predict(FILE *in, struct qd_cs_config *cs)
+int helper_list(char **args)
 {
-	nodes_predict(in, cs);
-	cs->token_ms = file_number(in, "totem.token", TOKEN_DEFAULT_MS);
-	if (cs->node_count > 2)
-		cs->token_ms += (cs->node_count - 2) * file_number(in, "totem.token_coefficient",
-								   TOKEN_COEFFICIENT_DEFAULT_MS);
-	cs->consensus_ms =
-		file_number(in, "totem.consensus", qd_default_consensus_ms(cs->token_ms));
+	FILE *in = file_open(args[0]);
+
+	return file_done(in, quorum_file_list(in, stdout));
+}
+
+int helper_nodes(char **args)
+{
+	FILE *in = file_open(args[0]);
+
+	return file_done(in, quorum_file_nodes(in, stdout));
+}
+
+int helper_trial(char **args)
+{
+	FILE *in = file_open(args[0]);
+	struct utsname host;
+
+	return file_done(in,
+			 uname(&host) < 0 ? -errno : quorum_file_trial(in, host.nodename, stdout));
+}
+
+int helper_edit(char **args)
+{
+	FILE *in = file_open(args[0]);
+
+	for (char **edit = args + 1; *edit; edit++) {
+		FILE *out = tmpfile();
+		const int error = out ? quorum_file_edit(in, *edit, out) : -errno;
+
+		if (error == -ENODATA)
+			helper_fail("corosync.conf has no section for %s; see corosync.conf(5)",
+				    *edit);
+		(void)file_done(in, error);
+		if (fflush(out) != 0 || ferror(out))
+			helper_fail("a temporary file cannot be written: %m");
+		in = out;
+	}
+	(void)fseek(in, 0, SEEK_SET); /* it is a regular file */
+	for (int c = fgetc(in); c != EOF; c = fgetc(in))
+		putchar(c);
+	return file_done(in, ferror(in) ? -EIO : 0);
+}
+
+int helper_is_setting(char **args)
+{
+	return clusterconf_is_disk_setting(args[0]) ? 0 : 1;
+}
+
+/* ---- The prediction ---- */
+
+static void quorum_predict(FILE *in, struct qd_cs_config *cs)
+{
+	cs->provider[0] = cs->model[0] = '\0';
+	file_require(quorum_file_value(in, "quorum.provider", cs->provider, sizeof(cs->provider)));
+	file_require(quorum_file_value(in, "quorum.device.model", cs->model, sizeof(cs->model)));
 	cs->device_timeout_ms =
 		file_number(in, "quorum.device.timeout", QD_DEVICE_TIMEOUT_DEFAULT_MS);
 	cs->device_sync_timeout_ms =
@@ -135,26 +161,47 @@ static void corosync_predict(FILE *in, struct qd_cs_config *cs)
 	cs->two_node = file_number(in, "quorum.two_node", 0) != 0;
 }
 
-/* Return the prediction for a file, in static memory. */
-static struct prediction *predict(const char *path)
+static void totem_predict(FILE *in, struct qd_cs_config *cs)
+{
+	cs->token_ms = file_number(in, "totem.token", TOKEN_DEFAULT_MS);
+	if (cs->node_count > 2)
+		cs->token_ms += (cs->node_count - 2) * file_number(in, "totem.token_coefficient",
+								   TOKEN_COEFFICIENT_DEFAULT_MS);
+	cs->consensus_ms =
+		file_number(in, "totem.consensus", qd_default_consensus_ms(cs->token_ms));
+}
+
+/* Return corosync's runtime configuration, in static memory. */
+static const struct qd_cs_config *running_read(void)
+{
+	static struct qd_cs_config running; /* large */
+	char error[CS_ERROR_LEN] = "";
+
+	if (cs_config_read(HELPER_COROSYNC_TIMEOUT_MS, &running, error, sizeof(error)) != 0)
+		helper_fail("%s", error);
+	return &running;
+}
+
+/*
+ * Return the prediction for a file, in static memory. `running` provides what the file does not say,
+ * such as the ID of this node.
+ */
+static struct prediction *predict(const char *path, const struct qd_cs_config *running)
 {
 	static struct prediction p; /* large */
-	char error[CS_ERROR_LEN] = "";
 	FILE *in = file_open(path);
 
-	if (cs_config_read(COROSYNC_TIMEOUT_MS, &p.running, error, sizeof(error)) != 0)
-		fail("%s", error);
-	p.corosync = p.running;
-	corosync_predict(in, &p.corosync);
+	p.corosync = *running;
+	file_require(quorum_file_nodelist(in, &p.corosync));
+	totem_predict(in, &p.corosync);
+	quorum_predict(in, &p.corosync);
 	(void)fclose(in); /* read only */
 	config_read(path, &p.config);
 	(void)qd_params_resolve(&p.config, &p.corosync, &p.params, &p.findings);
 	return &p;
 }
 
-/* ---- The commands ---- */
-
-static int check(const struct prediction *p)
+static int findings_print(const struct prediction *p)
 {
 	const enum qd_severity shown = p->findings.errors ? QD_SEV_ERROR : QD_SEV_WARNING;
 
@@ -166,14 +213,24 @@ static int check(const struct prediction *p)
 	return p->findings.errors ? 1 : 0;
 }
 
-static int timeouts(struct prediction *p)
+int helper_check(char **args)
 {
+	return findings_print(predict(args[0], running_read()));
+}
+
+int helper_timeouts(char **args)
+{
+	static const struct qd_cs_config none = { .known = true };
+	struct prediction *p = predict(args[0], &none);
+
 	/* Without a quorum device, the timeouts follow from the timings, and not the reverse. */
 	p->corosync.model[0] = '\0';
+	p->corosync.node_id = p->corosync.node[0].node_id;
 	(void)qd_params_resolve(&p->config, &p->corosync, &p->params, &p->findings);
 	if (p->params.device_timeout_ms == 0)
-		return check(p); /* the timings are out of range */
-	printf("%u %u\n", p->params.device_timeout_ms, p->params.sync_timeout_ms);
+		return findings_print(p); /* the timings are out of range */
+	printf("%u %u %u\n", p->corosync.token_ms, p->params.device_timeout_ms,
+	       p->params.sync_timeout_ms);
 	return 0;
 }
 
@@ -200,8 +257,9 @@ static bool heuristic_passes(const char *program, const struct qd_heuristic_stat
 	return false;
 }
 
-static int heuristics(const struct prediction *p, const char *old_path)
+int helper_heuristics(char **args)
 {
+	const struct prediction *p = predict(args[0], running_read());
 	static struct qd_config old; /* large */
 	char output[RUNNER_TAIL] = "";
 	struct qd_score state;
@@ -217,28 +275,33 @@ static int heuristics(const struct prediction *p, const char *old_path)
 			score += h->score;
 			continue;
 		}
-		config_read(old_path, &old);
+		config_read(args[1], &old);
 		if (!config_has_heuristic(&old, h))
-			fail("%sthe new heuristic '%s' fails; it must succeed on every node",
-			     output, h->program);
+			helper_fail("%sthe new heuristic '%s' fails; it must succeed on every node",
+				    output, h->program);
 	}
 	required = qd_score_required(p->params.min_score, max);
 	if (score < required)
-		fail("the score would be %u of %u, but %u is required; lower min_score, or repair or remove the heuristics that fail",
-		     score, max, required);
+		helper_fail(
+			"the score would be %u of %u, but %u is required; lower min_score, or repair or remove the heuristics that fail",
+			score, max, required);
 	return 0;
 }
 
 static void value_require(const char *name, uint32_t running, uint32_t wanted)
 {
 	if (running != wanted)
-		fail("corosync's %s is %u instead of %u", name, running, wanted);
+		helper_fail("corosync's %s is %u instead of %u", name, running, wanted);
 }
 
-static int loaded(const struct prediction *p)
+int helper_loaded(char **args)
 {
-	const struct qd_cs_config *running = &p->running, *wanted = &p->corosync;
+	const struct qd_cs_config *running = running_read(),
+				  *wanted = &predict(args[0], running)->corosync;
 
+	if (strcmp(running->model, wanted->model) != 0)
+		helper_fail("corosync %s a quorum device",
+			    running->model[0] ? "still has" : "does not have");
 	value_require("number of nodes", running->node_count, wanted->node_count);
 	value_require("token timeout", running->token_ms, wanted->token_ms);
 	/* Corosync computes the default in floating point, so it can be a millisecond shorter. */
@@ -249,53 +312,4 @@ static int loaded(const struct prediction *p)
 	value_require("quorum.device.sync_timeout", running->device_sync_timeout_ms,
 		      wanted->device_sync_timeout_ms);
 	return 0;
-}
-
-static int usage(void)
-{
-	fputs("qdisk-settings is internal; use qdisk-tool set or remove-node\n", stderr);
-	return 2;
-}
-
-/* Run one of the commands that only process the text of the file. */
-static int text_run(const char *command, int count, char **args)
-{
-	FILE *in = file_open(args[0]);
-	int status = 0;
-
-	if (strcmp(command, "set") == 0 && count == 3)
-		file_require(quorum_file_set(in, args[1], args[2], stdout));
-	else if (strcmp(command, "remove-node") == 0 && count == 2)
-		file_require(
-			quorum_file_remove_node(in, (uint32_t)strtoul(args[1], NULL, 10), stdout));
-	else if (strcmp(command, "list") == 0 && count == 1)
-		file_require(quorum_file_list(in, stdout));
-	else
-		status = usage();
-	(void)fclose(in); /* read only */
-	return status;
-}
-
-static int run(const char *command, int count, char **args)
-{
-	if (strcmp(command, "is-known") == 0 && count == 1)
-		return clusterconf_is_disk_setting(args[0]) ? 0 : 1;
-	if (strcmp(command, "timeouts") == 0 && count == 1)
-		return timeouts(predict(args[0]));
-	if (strcmp(command, "check") == 0 && count == 1)
-		return check(predict(args[0]));
-	if (strcmp(command, "heuristics") == 0 && count == 2)
-		return heuristics(predict(args[0]), args[1]);
-	if (strcmp(command, "loaded") == 0 && count == 1)
-		return loaded(predict(args[0]));
-	return text_run(command, count, args);
-}
-
-int main(int argc, char **argv)
-{
-	const int status = argc > 2 ? run(argv[1], argc - 2, argv + 2) : usage();
-
-	if (fflush(stdout) != 0 || ferror(stdout))
-		fail("cannot write to standard output: %s", strerror(errno));
-	return status;
 }

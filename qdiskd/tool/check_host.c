@@ -170,7 +170,7 @@ static bool has_fence_qdisk(const struct cib *cib)
 static void cib_delays_check(const struct cib *cib, struct check_report *report)
 {
 	static const char remedy[] =
-		"remove the delay, or let this command remove and save it: qdisk-tool add";
+		"remove the delay, or let this command remove and save it: qdisk-tool add-disk";
 
 	for (uint32_t i = 0; i < cib->device_count; i++) {
 		if (cib->device[i].delayed)

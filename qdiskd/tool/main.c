@@ -117,8 +117,10 @@ static int fence_ack(const struct options *o)
 const struct command commands[] = {
 	{ "setup", .script = "qdisk-setup" },
 	{ "join", .script = "qdisk-setup" },
-	{ "add", .script = "qdisk-add" },
-	{ "remove", .script = "qdisk-add" },
+	{ "add-node", .script = "qdisk-setup" },
+	{ "add-disk", .script = "qdisk-change" },
+	{ "remove-disk", .script = "qdisk-change" },
+	{ "replace-disk", .script = "qdisk-change" },
 	{ "set", .script = "qdisk-change" },
 	{ "remove-node", .script = "qdisk-change" },
 	{ "report", .script = "qdisk-report" },

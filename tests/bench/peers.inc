@@ -40,7 +40,7 @@ first_election_shorten() {
 }
 
 # The cluster is made by the real 'qdisk-tool setup' and 'qdisk-tool join'. Node $MASTER runs setup,
-# and becomes the master. $TUNED selects --fast. Another token timeout or a consensus timeout is
+# and becomes the master. $TUNED selects a token of 1000 ms. Another token timeout or a consensus timeout is
 # then set as an administrator would set it, in corosync.conf.
 peer_qdisk() {
 	local n options=()
@@ -50,7 +50,7 @@ peer_qdisk() {
 		first_election_shorten $n
 		options+=(--node "n$n $RIG_NET.$n" --fence "n$n fence_rig sock=$RIG_ST/power.sock port=n$n")
 	done
-	TRANSPORT=knet cluster_set_up "$MASTER" "${options[@]}" ${TUNED:+--fast}
+	TRANSPORT=knet cluster_set_up "$MASTER" "${options[@]}" ${TUNED:+--token 1000}
 	resources_add "$(service_primitive | tr -d '\n')" "$(prefers service "$SERVICE")"
 	if [ -n "$CONSENSUS" ] || [ "$TOKEN" -gt 3000 ]; then qdisk_totem_set; fi
 	for n in 1 2; do await 60 status_is $n '"\(.master) \(.safe)"' "$MASTER true"; done

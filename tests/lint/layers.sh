@@ -235,8 +235,8 @@ wrong_includes | found include_of_a_higher_layer_is_detected '^qdiskd/protocol/v
 wrong_includes | found unlisted_directory_is_detected '^qdiskd/new/new.c'
 wrong_libraries | found impure_header_in_a_pure_directory_is_detected '^qdiskd/params/params.c includes <time.h>'
 wrong_libraries | found a_library_in_the_wrong_folder_is_found '^qdiskd/daemon/main.c includes <libaio.h>'
-echo 'cibadmin --query' >>qdiskd/setup/qdisk-add
-pacemaker_calls | found pacemakers_tool_in_another_directory_is_detected '^qdiskd/setup/qdisk-add'
+echo 'cibadmin --query' >>qdiskd/setup/qdisk-change
+pacemaker_calls | found pacemakers_tool_in_another_directory_is_detected '^qdiskd/setup/qdisk-change'
 echo '#include <stdlib.h>
 int n = 5; void *f(void); void *f(void) { return malloc(n++); }' >impure.c
 ${CC:-cc} -c impure.c

@@ -30,7 +30,7 @@
     - name: Add the quorum disk to the running cluster
       when: qdisk_code is undefined and qdisk_is_first | bool
       ansible.builtin.command:
-        argv: [qdisk-tool, add, "{{ qdisk_device }}", --yes]
+        argv: [qdisk-tool, add-disk, "{{ qdisk_device }}", --yes]
       register: qdisk_add
       changed_when: qdisk_add.stdout is not search('(?m)^Nothing to do')
 

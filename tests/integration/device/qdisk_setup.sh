@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# Tests "qdisk-tool setup", "join" and "add": what they write, what they reject, and what they leave
+# Tests "qdisk-tool setup", "join" and "add-disk": what they write, what they reject, and what they leave
 # behind. The nodes are namespaces that share a real block device and have a fake systemctl.
 # tests/system/machines covers the same commands with a real systemd. Needs root and loop devices.
 # shellcheck source=tests/integration/device/common.inc
@@ -27,6 +27,16 @@ refuses() {	# TEXT COMMAND...
 	! "$@" > "$tmp/out" 2>&1 || because "it is not refused" || return 1
 	said "$text"
 }
+cib=$tmp/n1/lib/pacemaker/cib/cib.xml
+cib_value_is() {	# XPATH VALUE
+	local found
+	found=$(xmllint --xpath "string($1)" "$cib")
+	[ "$found" = "$2" ] || because "$1 is '$found', not '$2'"
+}
+device_has() { cib_value_is "//primitive[@id='fence-$1']//nvpair[@name='$2']/@value" "$3"; }	# NODE NAME VALUE
+device_type_is() { cib_value_is "//primitive[@id='fence-$1']/@type" "$2"; }
+setting_is() { [ "$("$BUILD/qdisk-setup-helper" get "$tmp/n2/etc/corosync/corosync.conf" "$1")" = "$2" ] || because "$1 is not '$2'"; }
+banned_from() { cib_value_is "//rsc_location[@rsc='fence-$1'][@score='-INFINITY']/@node" "$2"; }
 
 # Start a setup on n1 that waits for n2, and store its join code in $code.
 setup_begin() {
@@ -39,29 +49,11 @@ setup_begin() {
 }
 
 # The services fail to start, which leaves the generated files to be inspected.
-fast() {
-	local pacemaker file=$tmp/n1/etc/corosync/corosync.conf
-	# shellcheck disable=SC2034	# node() reads it
-	for pacemaker in '' 1; do
-		fixture_reset
-		: > "$tmp/broken"
-		refuses "token timeout is 1000 ms" setup 1 "$dev" "${answers[@]}" --fast || return 1
-		grep -q 'token: 1000$' "$file" && grep -q '[^_]timeout: 2000$' "$file" && ! grep consensus "$file" ||
-			because "$(cat "$file")" || return 1
-	done
-	refuses "Resuming the interrupted setup" setup 1 "$dev" "${answers[@]}" --fast || return 1
-	fixture_reset
-	: > "$tmp/broken"
-	setup 1 "$dev" "${answers[@]}" > /dev/null 2>&1
-	refuses "configured without --fast" setup 1 "$dev" "${answers[@]}" --fast
-}
-
 token() {
 	local file=$tmp/n1/etc/corosync/corosync.conf
 	fixture_reset
 	: > "$tmp/broken"
 	refuses "from 1000 to 99999" setup 1 "$dev" "${answers[@]}" --token 10s || return 1
-	refuses "use only one of them" setup 1 "$dev" "${answers[@]}" --token 10000 --fast || return 1
 	setup 1 "$dev" "${answers[@]}" --token 10000 > /dev/null 2>&1
 	grep -q 'token: 10000$' "$file" && grep -q '[^_]timeout: 20460$' "$file" || because "$(cat "$file")" || return 1
 	refuses "Resuming the interrupted setup" setup 1 "$dev" "${answers[@]}" --token 10000 &&
@@ -107,49 +99,17 @@ second_node() {
 	echo 1,2 > "$tmp/up"
 	wait "$first" || { cat "$tmp/first"; return 1; }
 	said "Joining cluster alpha as node n2" && modes_are 644 "$tmp"/n[12]/etc/corosync/corosync.conf || return 1
-	for f in cluster/cluster.conf corosync/corosync.conf corosync/authkey; do
+	for f in corosync/corosync.conf corosync/authkey; do
 		cmp "$tmp/n1/etc/$f" "$tmp/n2/etc/$f" || return 1
 	done
-	grep -q 'ring0_addr: 10.99.0.2' "$tmp/n2/etc/corosync/corosync.conf" && [ "$(stat -c %a "$tmp/n2/etc/cluster/cluster.conf")" = 600 ] &&
-		grep -q 'ip="192.0.2.2" passwd="a &quot;&lt;b&gt; &amp;c" x="1"' "$tmp/n2/etc/cluster/cluster.conf" || because "$(cat "$tmp/n2/etc/cluster/cluster.conf")" || return 1
-	grep -q '<unfence><device name="n2-power" action="on"/></unfence>' "$tmp/n2/etc/cluster/cluster.conf" || because "nothing lets n2 in again" || return 1
-	grep -q "<quorumd label=.alpha. uuid=.$(uuid)./>" "$tmp/n2/etc/cluster/cluster.conf" || because "the disk has no uuid there" || return 1
+	grep -q 'ring0_addr: 10.99.0.2' "$tmp/n2/etc/corosync/corosync.conf" && setting_is quorum.device.qdisk.uuid "$(uuid)" &&
+		setting_is quorum.device.qdisk.outage_mode "" && modes_are 600 "$tmp/n2/etc/corosync/authkey" &&
+		device_has n2 passwd 'a "<b> &c' && device_has n2 x 1 && device_has n2 provides unfencing && banned_from n2 "" || return 1
+	grep -qx 'n2: enable --quiet qdisk-relay' "$tmp/services" || because "join did not enable the relay" || return 1
 	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && join 2 > "$tmp/out" && said "has already joined"
 }
-uuid() { "$BUILD/qdisk-bundle" uuid "$dev"; }
+uuid() { "$BUILD/qdisk-setup-helper" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
-third_node() {
-	cp "$tmp/bin/systemctl" "$tmp/bin/corosync-cfgtool"
-	echo '# by hand' >> "$tmp/n2/etc/corosync/corosync.conf"
-	chmod 640 "$tmp/n1/etc/corosync/corosync.conf"
-	chmod 600 "$tmp/n2/etc/corosync/corosync.conf"
-	refuses "another node has the address 10.99.0.2" setup 1 "$dev" --node "n3 10.99.0.2" || return 1
-	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_x ip=192.0.2.3" > "$tmp/more" 2>&1 &
-	wait_for 20 grep -qs 'this code' "$tmp/more" && grep -q 'Now run the following command on n2 n3,' "$tmp/more" || because "$(cat "$tmp/more")" || return 1
-	code=$(sed -n 's/.*this code.*: *//p' "$tmp/more")
-	join 3 <<< "$code" > "$tmp/out" && ! grep -qx 'n1: -R' "$tmp/services" || because "it is loaded without n2" || return 1
-	join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
-	echo 1,2,3 > "$tmp/up"
-	wait $! && diff -r "$tmp"/n[12]/etc && diff -r "$tmp"/n[13]/etc && grep -q n3-power "$tmp/n1/etc/cluster/cluster.conf" && spare_is_empty &&
-		grep -q 'by hand' "$tmp/n2/lib/qdisk/setup/corosync.conf.before" &&
-		modes_are 640 "$tmp"/n[13]/etc/corosync/corosync.conf &&
-		modes_are 600 "$tmp"/n2/{etc/corosync/corosync.conf,lib/qdisk/setup/corosync.conf.before}
-}
-# The package was purged on two nodes. Two nodes acknowledge the change at the same time, and the
-# first attempt to reload corosync fails.
-fourth_node() {
-	local more=(setup 1 "$dev" --node "n4 10.99.0.4" --fence "n4 none") first
-	rm -r "$tmp"/n[12]/lib/qdisk
-	"${more[@]}" > "$tmp/fourth" 2>&1 &
-	first=$!
-	wait_for 20 grep -qs 'this code' "$tmp/fourth" && : > "$tmp/broken" || return 1
-	code=$(sed -n 's/.*this code.*: *//p' "$tmp/fourth")
-	join 2 <<< "$code" > "$tmp/out" &
-	join 3 <<< "$code" > "$tmp/out" && wait $! && ! wait "$first" && grep -q 'failed to reload' "$tmp/fourth" || because "$(cat "$tmp/fourth")" || return 1
-	rm "$tmp/broken" "$tmp/services"
-	echo 1,2,3,4 > "$tmp/up"
-	"${more[@]}" > "$tmp/out" && grep -qx 'n1: -R' "$tmp/services" && diff -r "$tmp"/n[12]/etc
-}
 # An overlay must not be mounted again while an exiting process still has it mounted.
 node_is_gone() { ! grep -qs "$tmp/n1/etc" /proc/[0-9]*/mountinfo; }
 killed() { # the join code becomes invalid, and the same command can be run again
@@ -181,6 +141,7 @@ unattended() { # join starts first, and both commands are repeated
 	setup 1 "$dev" "${answers[@]}" --code-file "$tmp/code" > "$tmp/out" && said "Nothing to do" &&
 		"${join[@]}" > "$tmp/out" && said "Nothing to do" && [ ! -e "$tmp/services" ] &&
 		refuses "is not named beta" setup 1 "$dev" --name beta &&
+		refuses "run: qdisk-tool add-node n3 10.99.0.3" setup 1 "$dev" --node "n3 10.99.0.3" &&
 		refuses "n2 has other addresses" setup 1 "$dev" --node "n2 10.99.0.7"
 }
 bad_code_file() {
@@ -203,8 +164,7 @@ services_fail() { # running the command again resumes the setup
 	refuses "run the same command again to resume" setup 1 "$dev" "${answers[@]}" || return 1
 	rm "$tmp/broken"
 	echo 1,2 > "$tmp/up"
-	setup 1 "$dev" > "$tmp/out" && said "Resuming the interrupted setup" && said "All nodes have joined" || return 1
-	[ -e "$tmp/n1/etc/cluster/cluster.conf" ]
+	setup 1 "$dev" > "$tmp/out" && said "Resuming the interrupted setup" && said "All nodes have joined"
 }
 undone() {
 	fixture_reset
@@ -276,7 +236,7 @@ setup_keeps_data() {
 	data_make
 	refuses "add --overwrite" setup 1 "$data" "${answers[@]}" && has_ext4 && untouched 1 || return 1
 	echo 1,2 > "$tmp/up"
-	setup 1 "$data" "${answers[@]}" --overwrite > "$tmp/out" && "$BUILD/qdisk-bundle" uuid "$data"
+	setup 1 "$data" "${answers[@]}" --overwrite > "$tmp/out" && "$BUILD/qdisk-setup-helper" uuid "$data"
 }
 setup_after_failed_join() {
 	local status=0
@@ -294,7 +254,7 @@ setup_on_disk_of_another_cluster() {
 add_keeps_data() {
 	cluster_runs pcs
 	data_make
-	refuses "add --overwrite" node 1 "$BUILD/qdisk-tool" add "$data" --yes < /dev/null
+	refuses "add --overwrite" node 1 "$BUILD/qdisk-tool" add-disk "$data" --yes < /dev/null
 	local status=$?
 	has_ext4 && nothing_run && return $status
 }
@@ -303,21 +263,16 @@ mirror_refused() {
 	echo 1,2 > "$tmp/up"
 	refuses "use a single LUN" as_mirror 1 setup "$dev" "${answers[@]}" --overwrite < /dev/null && untouched 1 lun || return 1
 	cluster_runs pcs
-	refuses "use a single LUN" as_mirror 1 add "$dev" --yes < /dev/null && nothing_run
+	refuses "use a single LUN" as_mirror 1 add-disk "$dev" --yes < /dev/null && nothing_run
 }
 
 # ---- Parameters of fence devices ----
 
-parameter_is() {	# NODE KEY VALUE
-	local found
-	found=$(xmllint --xpath "string(//fencedevice[@name='$1-power']/@$2)" "$tmp/n1/etc/cluster/cluster.conf")
-	[ "$found" = "$3" ] || because "$2 of $1 is '$found', not '$3'"
-}
 password_with_equals_sign() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_x passwd=c2VjcmV0cHc=" --fence "n2 fence_x passwd==a== ip=b" > "$tmp/out" &&
-		parameter_is n1 passwd c2VjcmV0cHc= && parameter_is n2 passwd =a==
+		device_has n1 passwd c2VjcmV0cHc= && device_has n2 passwd =a==
 }
 # shellcheck disable=SC2016 # the dollar sign is part of the password
 awkward=' a\b "<&> c=d $x master_wins= '
@@ -325,20 +280,20 @@ password_in_answers_file() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	printf 'fence n1 none\nfence n2 fence_x\nfence-option n2 passwd=%s' "$awkward" > "$tmp/answers"	# no final newline
-	setup 1 "$dev" "${nodes[@]}" --answers "$tmp/answers" > "$tmp/out" && parameter_is n2 passwd "$awkward"
+	setup 1 "$dev" "${nodes[@]}" --answers "$tmp/answers" > "$tmp/out" && device_has n2 passwd "$awkward"
 }
 password_on_a_terminal() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	printf '%s\n' fence_ipmilan 192.0.2.12 admin "$awkward" |
 		node 1 script -qec "$(printf '%q ' "$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" --fence "n1 none")" /dev/null > "$tmp/out"
-	parameter_is n2 password "$awkward"
+	device_has n2 password "$awkward"
 }
 persistent_keys() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_scsi devices=$data" --fence "n2 fence_mpath devices=$data key=2" > "$tmp/out" &&
-		parameter_is n1 aptpl 1 && parameter_is n2 aptpl "" && said "fence_mpath cannot request persistent keys"
+		device_has n1 aptpl 1 && device_has n2 aptpl "" && said "fence_mpath cannot request persistent keys"
 }
 
 # ---- Testing a fence device when it is entered ----
@@ -356,23 +311,12 @@ wrong_password_on_a_terminal() {
 	echo 1,2 > "$tmp/up"
 	printf '%s\n' fence_ipmilan 192.0.2.12 admin wrong yes fence_ipmilan 192.0.2.12 admin right |
 		node 1 script -qec "$(printf '%q ' "$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" --fence "n1 none")" /dev/null > "$tmp/out"
-	said "the test FAILED" && said "it responds" && parameter_is n2 password right
+	said "the test FAILED" && said "it responds" && device_has n2 password right
 }
 
-# ---- With Pacemaker. Each of these tests continues with the cluster of the one before. ----
+# ---- Power fencing. Each of these tests continues with the cluster of the one before. ----
 
-with_pacemaker() { pacemaker=1 "$@"; }
-cib=$tmp/n1/lib/pacemaker/cib/cib.xml
-cib_value_is() {	# XPATH VALUE
-	local found
-	found=$(xmllint --xpath "string($1)" "$cib")
-	[ "$found" = "$2" ] || because "$1 is '$found', not '$2'"
-}
-device_has() { cib_value_is "//primitive[@id='fence-$1']//nvpair[@name='$2']/@value" "$3"; }	# NODE NAME VALUE
-device_type_is() { cib_value_is "//primitive[@id='fence-$1']/@type" "$2"; }
-setting_is() { [ "$("$BUILD/qdisk-setup-helper" get "$tmp/n2/etc/corosync/corosync.conf" "$1")" = "$2" ] || because "$1 is not '$2'"; }
 power_answers=("${nodes[@]}" --fence "n1 fence_ipmilan port=7" --fence "n2 fence_ipmilan" --fence-option "n2 password=$awkward")
-banned_from() { cib_value_is "//rsc_location[@rsc='fence-$1'][@score='-INFINITY']/@node" "$2"; }
 
 # The first attempt fails, so the fence devices must survive until the second, which has no answers.
 pacemaker_setup_resumes() {
@@ -388,8 +332,10 @@ pacemaker_setup_resumes() {
 	code=$(sed -n 's/.*this code.*: *//p' "$tmp/first")
 	cib_value_is 'count(//primitive)' 0	# Pacemaker would fence n2
 }
-join_without_pacemaker() {
-	refuses "Pacemaker, which is not installed on this node" join 2 <<< "$code" && untouched 2 && rm -r "$tmp/n2"
+pacemaker_is_missing() {
+	no_pacemaker=1 refuses "Pacemaker or its command-line tools are not installed" join 2 <<< "$code" &&
+		no_pacemaker=1 refuses "Pacemaker or its command-line tools are not installed" setup 2 "$dev" "${answers[@]}" &&
+		untouched 2 && rm -r "$tmp/n2"
 }
 # shellcheck disable=SC2016 # $x is part of the password
 pacemaker_cluster() {
@@ -403,32 +349,19 @@ pacemaker_cluster() {
 		device_has n1 pcmk_host_argument port && banned_from n1 n1 && banned_from n2 n2 &&
 		! grep -rF '$x' "$tmp/n1/lib/qdisk" "$tmp/n2" "$tmp/first"
 }
-# n2 has no record of a join, like a node that pcs has added.
-pacemaker_third_node() {
-	rm -r "$tmp/n2/lib/qdisk"
-	sed -i '/^#/d' "$tmp/n2/etc/corosync/corosync.conf"
-	setup 1 "$dev" --node "n3 10.99.0.3" --fence "n3 fence_scsi devices=$data" > "$tmp/third" 2>&1 &
-	first=$!
-	wait_for 20 grep -qs 'this code' "$tmp/third" || because "$(cat "$tmp/third")" || return 1
-	code=$(sed -n 's/.*this code.*: *//p' "$tmp/third")
-	join 3 <<< "$code" > "$tmp/out" && join 2 <<< "$code" > "$tmp/out" && wait_for 20 grep -qx 'n1: -R' "$tmp/services" || return 1
-	echo 1,2,3 > "$tmp/up"
-	wait "$first" || because "$(cat "$tmp/third")" || return 1
-	cmp "$tmp"/n[12]/etc/corosync/corosync.conf && cmp "$tmp"/n[13]/etc/corosync/corosync.conf &&
-		device_type_is n3 fence_scsi && device_has n3 provides unfencing && device_has n3 aptpl 1 && banned_from n3 ""
-}
 # shellcheck disable=SC2016 # $x is part of the password
 pacemaker_undo() {
 	setup 1 --undo --yes > "$tmp/out" && [ "$(cat "$cib")" = '<cib epoch="99"/>' ] && ! grep -rF '$x' "$tmp/n1"
 }
 # "pcs cluster destroy" deletes these files.
 setup_after_destroy() {
-	node 3 sh -c 'rm /etc/corosync/corosync.conf /etc/corosync/authkey /var/lib/pacemaker/cib/*'
-	setup 3 "$dev" --name beta --node "n3 10.99.0.3" --node "n2 10.99.0.2" --fence "n2 none" --fence "n3 none" --yes --overwrite > "$tmp/out" &&
-		grep -q 'cluster_name: beta' "$tmp/n3/etc/corosync/corosync.conf"
+	node 2 sh -c 'rm /etc/corosync/corosync.conf /etc/corosync/authkey /var/lib/pacemaker/cib/*'
+	echo 1,2 > "$tmp/up"
+	setup 2 "$dev" --name beta --node "n3 10.99.0.3" --node "n2 10.99.0.2" --fence "n2 none" --fence "n3 none" --yes --overwrite > "$tmp/out" &&
+		grep -q 'cluster_name: beta' "$tmp/n2/etc/corosync/corosync.conf"
 }
 
-# ---- A file as the quorum disk, with cluster.conf; tests/system/vm/nfs.sh covers Pacemaker ----
+# ---- A file as the quorum disk; tests/system/vm/nfs.sh has a real NFS server ----
 
 file_cluster() (
 	on_share() { node "$1" "$PWD/../../lib/rig/fake_mount.sh" "$tmp" 'nfs nas:/q rw,hard' "$BUILD/qdisk-tool" "${@:2}"; }
@@ -437,22 +370,22 @@ file_cluster() (
 	setup_begin && cp "$dev" "$tmp/copy" || return 1
 	refuses "the same path on all nodes" on_share 2 join "$tmp/copy" <<< "$code" && untouched 2 && join 2 <<< "$code" || return 1
 	echo 1,2 > "$tmp/up"
-	wait "$first" && grep -F "<quorumd device=\"$dev\" uuid=" "$tmp/n2/etc/cluster/cluster.conf" && rm "$tmp/more" && third_node
+	wait "$first" && setting_is quorum.device.qdisk.device "$dev" && setting_is quorum.device.qdisk.label ""
 )
 
 # ---- add: the checks that it makes before it queries votequorum ----
 # tests/integration/cluster/configuration/add_remove_disk.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
 # and the fake pcs and crm record their arguments.
 
-add() { node 1 "$BUILD/qdisk-tool" add "$dev" "$@" < /dev/null; }
+add() { node 1 "$BUILD/qdisk-tool" add-disk "$dev" "$@" < /dev/null; }
 # shellcheck disable=SC2016	# expanded in the programs
 cluster_runs() {	# MANAGER
 	fixture_reset
 	mkdir -p "$tmp/n1/etc/corosync" "$tmp/n1/lib/pcsd"
-	printf 'quorum {\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
+	printf 'nodelist {\nnode {\nnodeid: 1\n}\nnode {\nnodeid: 2\n}\n}\nquorum {\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
 	printf '%s\n' 'nodelist.node.0.nodeid (u32) = 1' 'nodelist.node.1.nodeid (u32) = 2' 'totem.cluster_name (str) = old' \
 		'runtime.members.1.status (str) = joined' 'runtime.members.2.status (str) = joined' \
-		'runtime.config.totem.token (u32) = 3000' > "$tmp/map"
+		'nodelist.node.0.name (str) = n1' 'nodelist.node.1.name (str) = n2' 'runtime.votequorum.this_node_id (u32) = 1' > "$tmp/map"
 	printf '#!/bin/sh\n[ "$1" != -g ] || shift\ngrep -F "$1" %s\n' "$tmp/map" > "$tmp/bin/corosync-cmapctl"
 	printf '#!/bin/sh\necho "${0##*/} $*" >> %s\n' "$tmp/services" | tee "$tmp/bin/pcs" "$tmp/bin/qdisk-pcs" > "$tmp/bin/crm"
 	chmod 755 "$tmp/bin"/*
@@ -465,7 +398,7 @@ nothing_run() { [ ! -e "$tmp/services" ] && cmp -n 73728 "$dev" /dev/zero; }
 add_while_one_is_away() {
 	cluster_runs pcs
 	sed -i 's/2.status (str) = joined/2.status (str) = left/' "$tmp/map"
-	refuses "1 of 2 nodes are online" add --yes && nothing_run
+	refuses "n2 is not online" add --yes && nothing_run
 }
 add_refused() {
 	cluster_runs crmsh
@@ -479,7 +412,7 @@ add_refused() {
 	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "corosync is not running on this node" add
 }
 
-plan 48
+plan 43
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -493,7 +426,6 @@ check setup_rejects_node_of_existing_cluster member
 check setup_rejects_node_whose_corosync_conf_has_a_syntax_error member_with_syntax_error
 check setup_changes_nothing_if_etc_is_read_only read_only
 check setup_reports_missing_device no_device
-check setup_fast_writes_a_short_token_and_matching_timeouts fast
 check setup_token_writes_that_token_and_matching_timeouts token
 check setup_prints_join_code_and_waits setup_begin
 check join_fails_without_code no_code
@@ -504,13 +436,10 @@ check join_rejects_machine_with_address_of_first_node twin
 check join_rejects_machine_not_in_node_list stranger
 check join_refuses_a_mirror join_on_mirror
 check second_node_joins_with_only_the_join_code second_node
-check adding_node_reloads_only_after_running_nodes_have_new_files third_node
-check adding_node_resumes_after_interruption fourth_node
 check killed_setup_leaves_nothing_on_the_disk killed
 check setup_killed_hard_is_cleaned_up_by_the_next_one killed_hard
 check unattended_setup_and_join_can_be_repeated unattended
 check dry_run_shows_two_links_and_changes_nothing dry_run_with_two_links
-check dry_run_with_pacemaker_shows_two_links_and_changes_nothing with_pacemaker dry_run_with_two_links
 check setup_resumes_after_services_failed_to_start services_fail
 check setup_undo_restores_previous_files undone
 check password_keeps_its_equals_signs password_with_equals_sign
@@ -519,19 +448,18 @@ check password_typed_on_a_terminal_is_verbatim password_on_a_terminal
 check fence_scsi_gets_persistent_keys persistent_keys
 check setup_refuses_a_failing_fence_device_of_another_node wrong_password_in_an_option
 check setup_asks_again_for_a_failing_fence_device wrong_password_on_a_terminal
-check setup_with_pacemaker_resumes_and_creates_no_device_before_the_join with_pacemaker pacemaker_setup_resumes
-check join_refuses_a_node_that_lacks_pacemaker join_without_pacemaker
-check setup_with_pacemaker_writes_corosync_conf_and_one_device_per_node with_pacemaker pacemaker_cluster
-check added_node_with_fence_scsi_gets_a_device_that_unfences with_pacemaker pacemaker_third_node
-check undo_restores_the_previous_cib with_pacemaker pacemaker_undo
-check setup_starts_over_after_pcs_cluster_destroy with_pacemaker setup_after_destroy
+check setup_resumes_and_creates_no_device_before_the_join pacemaker_setup_resumes
+check setup_and_join_refuse_a_node_that_lacks_pacemaker pacemaker_is_missing
+check setup_writes_corosync_conf_and_one_device_per_node pacemaker_cluster
+check undo_restores_the_previous_cib pacemaker_undo
+check setup_starts_over_after_pcs_cluster_destroy setup_after_destroy
 check setup_destroys_a_file_system_only_with_overwrite setup_keeps_data
 check setup_after_a_failed_join_labels_nothing setup_after_failed_join
 check setup_refuses_the_quorum_disk_of_another_cluster setup_on_disk_of_another_cluster
 if quietly dd if=/dev/zero of="$tmp/direct" count=1 oflag=direct && ! grep -q __asan_init "$MKQDISK"; then
-	dev=$tmp/alpha.qdisk check cluster_on_a_file_is_set_up_and_extended file_cluster
+	dev=$tmp/alpha.qdisk check cluster_on_a_file_is_set_up file_cluster
 else
-	skip cluster_on_a_file_is_set_up_and_extended "needs direct I/O in $tmp, and a build without sanitizers"
+	skip cluster_on_a_file_is_set_up "needs direct I/O in $tmp, and a build without sanitizers"
 fi
 check add_with_yes_keeps_a_file_system add_keeps_data
 check setup_and_add_refuse_a_mirror mirror_refused

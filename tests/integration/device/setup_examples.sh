@@ -14,7 +14,6 @@ start
 . ./setup_nodes.inc
 # shellcheck source=tests/integration/cluster/page.inc
 . ../cluster/page.inc
-export pacemaker=1
 wrapper=() # the command, if any, through which qdisk-tool and qdiskd are run
 first_example="Two servers with BMCs"
 conf=$tmp/n1/etc/corosync/corosync.conf
@@ -26,7 +25,7 @@ diag() { echo "$*"; }
 RIG_ST=$tmp
 page_nodes() { [ "$1" = 'n2#' ] || echo 1; }
 page_adapt() {
-	sed -E "s,192\.0\.2\.,10.99.0.,g; s,/dev/mapper/quorum|/dev/sdb,$dev,; s,/dev/mapper/new,$spare,
+	sed -E "s,192\.0\.2\.,10.99.0.,g; s,/dev/mapper/quorum|/dev/sdb,$dev,;
 		s,/mnt/nas/,$tmp/,; s,alpha\.txt,$tmp/answers --yes," <<< "$1"
 }
 page_exec() { node "$@"; }
@@ -39,7 +38,6 @@ page_run_command() {
 			node 1 cibadmin --create --scope resources --xml-text '<primitive id="fence" class="stonith" type="fence_qdisk">
 				<operations><op id="monitor" name="monitor" interval="60s"/></operations></primitive>'
 		;;
-	'corosync-cfgtool -R') ;; # corosync is not running
 	'qdisk-tool '*) node 1 "${wrapper[@]}" "$BUILD/qdisk-tool" "${args[@]:1}" < /dev/null ;;
 	*) node 1 "${args[@]}" <<< yes ;;
 	esac
@@ -89,7 +87,7 @@ devices() {
 # because qdiskd rejects poison-pill fencing on a virtual one. It sees only this test's disks,
 # because other tests use the same label.
 daemons_accept() {
-	grep -E "^major|^\$| (${dev##*/}|${spare##*/})\$" /proc/partitions > "$tmp/own_disks"
+	grep -E "^major|^\$| ${dev##*/}\$" /proc/partitions > "$tmp/own_disks"
 	# shellcheck disable=SC2016 # expanded inside
 	node 1 unshare --ipc --pid --fork --kill-child --mount-proc "$PWD/../../lib/rig/no-sysrq.sh" bash -ec '
 		for dir in /run /dev/shm /sys/hypervisor; do [ ! -d $dir ] || mount -t tmpfs none $dir; done
@@ -149,19 +147,9 @@ cman_example() {
 		node 1 corosync-keygen && node 1 mkqdisk -y -c "$dev" -l alpha && example_holds "$1"
 }
 
-# This checks only the resulting configuration; tests/system/machines/random_days.sh makes the same
-# change in a running cluster. A running qdiskd would have recorded the identity of the old disk.
-disk_replacement() {
-	printf 'name label=alpha\nuuid %s\n' "$("$BUILD/qdisk-bundle" uuid "$dev")" > "$tmp/n1/lib/qdisk/disk"
-	page_follow 1 qdisk-admin.7 "$1" && grep 'label: beta$' "$conf" && daemons_accept
-}
-
-plan 6
-loop 8M 512
-spare=$dev
+plan 5
 loop 72K 512
 check example_with_bmcs_is_generated_and_valid setup_example "$first_example"
-check replacement_disk_is_accepted_with_the_old_uuid disk_replacement "Replacing the quorum disk"
 check example_with_storage_fencing_is_generated_and_valid setup_example "Virtual machines with storage fencing"
 if quietly dd if=/dev/zero of="$tmp/direct" count=1 oflag=direct && ! grep -q __asan_init "$MKQDISK"; then
 	check example_with_nas_is_generated_and_valid nas_example "Two servers and a NAS"

@@ -4,17 +4,16 @@
 # Nodes on which "qdisk-tool setup" can run: namespaces with their own files and a fake systemctl.
 # Source this file after calling start.
 #
-# The nodes have no Pacemaker unless $pacemaker is set. If it is, Pacemaker's real tools operate on
-# a CIB file.
+# Pacemaker's real tools operate on a CIB file. A node lacks Pacemaker if $no_pacemaker is set.
 unshare --net --mount --uts true 2> /dev/null || skip_all "needs namespaces of its own"
 
-# The fake systemctl records its arguments, and fails if $tmp/broken exists. The fake qdisk-tool
+# The fake systemctl records its arguments, and starts nothing if $tmp/broken exists. The fake qdisk-tool
 # reports the nodes listed in $tmp/up as writing heartbeats.
 mkdir "$tmp/bin"
 cat > "$tmp/bin/systemctl" <<-END
 	#!/bin/sh
 	echo "\$(uname -n): \$*" >> "$tmp/services"
-	[ ! -e "$tmp/broken" ] || exit 1
+	[ ! -e "$tmp/broken" ] || [ "\$1" = stop ] || exit 1
 	case \$* in *"--now pacemaker") ;; *) exit 0 ;; esac
 	[ -e "\$CIB_file" ] || { cp "$tmp/empty.xml" "\$CIB_file" && ln -f "\$CIB_file" /var/lib/pacemaker/cib/cib.xml; }
 END
@@ -24,7 +23,6 @@ cat > "$tmp/bin/qdisk-tool" <<-END
 	# If $tmp/reason exists, the node is not quorate, and the file contains the reason code.
 	case \$* in
 	"status --get visible") tr , ' ' < "$tmp/up" ;;
-	"status --get vote.state") echo cast ;;
 	"status --get vote.reason") cat "$tmp/reason" ;;
 	status*) [ ! -e "$tmp/reason" ] ;;
 	esac
@@ -72,7 +70,7 @@ node() {
 		mount -t overlay etc -o "lowerdir=/etc,upperdir=$d/etc,workdir=$d/etc-work${read_only:+,ro}" /etc
 		mount -t overlay lib -o "lowerdir=/var/lib,upperdir=$d/lib,workdir=$d/lib-work" /var/lib
 		mount -t overlay sbin -o "lowerdir=$d/../sbin:/usr/sbin,upperdir=$d/sbin,workdir=$d/sbin-work" /usr/sbin
-		[ -n "${pacemaker:-}" ] || rm -f /usr/sbin/pacemakerd
+		[ -z "${no_pacemaker:-}" ] || rm -f /usr/sbin/pacemakerd
 		export CIB_file=/var/lib/pacemaker/cib/running.xml	# a link; in cib.xml the tools drop the status
 		mount -t tmpfs log /var/log
 		mkdir /var/log/cluster /var/log/corosync

@@ -4,7 +4,7 @@
 # server with its own address, and a client that fetches the page 20 times a second.
 #
 #	none   no quorum disk: two_node with a fence delay that favors n1, or a plain majority
-#	add    the same cluster after the real 'qdisk-tool add'
+#	add    the same cluster after the real 'qdisk-tool add-disk'
 #	setup  a cluster made by the real 'qdisk-tool setup' and 'qdisk-tool join'
 #	conf   a cluster configured in cluster.conf, as by a former CMAN user
 #
@@ -78,7 +78,7 @@ cluster_none() {	# SERVICE_NODE
 	pacemaker_start $(all_nodes)
 }
 
-# ---- qdisk-tool add ----
+# ---- qdisk-tool add-disk ----
 
 cluster_add() {	# SERVICE_NODE
 	cluster_none "$1"
@@ -92,7 +92,7 @@ disk_add() {
 	await 60 pacemaker_online $(all_nodes)
 	node_exec 1 install -m 755 "$RIG_DIR/manager_stand_in" /usr/sbin/crm
 	node_exec 1 rm -f /var/lib/pcsd/known-hosts
-	node_exec 1 qdisk-tool add /dev/qlun --yes > "$RIG_ST/n1/add.out" 2>&1 &
+	node_exec 1 qdisk-tool add-disk /dev/qlun --yes > "$RIG_ST/n1/add.out" 2>&1 &
 	adder=$!
 	await 60 test -e "$RIG_ST/service"
 	qdiskd_without_cluster_conf

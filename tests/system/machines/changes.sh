@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# Tests "qdisk-tool set" and "qdisk-tool remove-node", with the examples of qdisk-admin(7), on fresh
+# Tests the commands that change a cluster, with the examples of qdisk-admin(7), on fresh
 # Debian machines that run a service. No scenario may cost quorum or restart the service. Needs root.
 # Prints TAP.
 #
@@ -43,7 +43,7 @@ page() {
 	local commands line
 	commands=$(page_commands qdisk-admin.7 "$1" | grep .) || return 1
 	while read -r _ line; do
-		[[ $line != qdisk-tool* ]] || line+=" --yes"
+		[[ $line != qdisk-tool* ]] || line="${line/\/dev\/mapper\/new//dev/spare} --yes"
 		on 1 "$line" || return 1
 	done <<< "$commands"
 }
@@ -115,7 +115,7 @@ pcs_creates_cluster() {
 	for n in 1 2 3 4; do
 		on 1 "pcs stonith create fence-n$n fence_ipmilan ip=192.0.2.1$n password=secret pcmk_host_list=n$n" || return 1
 	done
-	on 1 'qdisk-tool add /dev/quorum --yes > /dev/null' && service_start
+	on 1 'qdisk-tool add-disk /dev/quorum --yes > /dev/null' && service_start
 }
 
 crmsh_takes_over() {
@@ -132,7 +132,7 @@ crmsh_takes_over() {
 
 invalid_settings_are_rejected() {
 	refused 'set path_timout=' "no setting 'path_timout'" && refused 'set reboot=maybe' 'reboot.*maybe' &&
-		refused 'set token=3s' milliseconds && refused 'set "exec_a=x }"' braces && refused 'set label=beta' Replacing &&
+		refused 'set token=3s' milliseconds && refused 'set "exec_a=x }"' braces && refused 'set label=beta' replace-disk &&
 		refused 'set token=9000 path_timeout=8s' 'shorter than the token' && refused 'set interval=1s' 'For valid timings' &&
 		refused 'set interval=1' 'needs a unit: write 1s or 1ms' && refused 'set use_uptime=1' "no setting 'use_uptime'" &&
 		refused 'set min_score=2' 'score would be 1' && refused 'set "exec_a=hostname | grep -v n3"' 'n3: the new heuristic'
@@ -150,7 +150,7 @@ empty_values_restore_the_files() {
 }
 token_is_raised_and_lowered() {
 	page "Changing the token timeout" && status_is timings.interval_ms 260 &&
-		page "Changing the token timeout" && said 'already have' &&
+		page "Changing the token timeout" && said 'already has' &&
 		on 2 'qdisk-tool set token= --yes' && status_is timings.interval_ms 200
 }
 token_is() { everywhere "corosync-cmapctl -g runtime.config.totem.token | grep -qw $1"; }
@@ -176,13 +176,14 @@ change_is_reverted_if_qdiskd_cannot_use_it() {
 	refused 'set watchdog=/dev/null --timeout 30' 'active again' && await status_is vote.state cast
 }
 stopped_relay_is_reported() {
-	on 2 'systemctl stop qdisk-relay' && refused 'set reboot=0' 'n2: qdisk-relay is not running' && on 2 'systemctl start qdisk-relay' &&
-		await on 1 'qdisk-tool set reboot=0 --show'
+	on 2 'systemctl stop qdisk-relay' && refused 'set reboot=0' 'run this on n2' && on 2 'systemctl start qdisk-relay' && await relay_is_used
 }
+relay_is_used() { on 1 'qdisk-tool set reboot=0 --show' && ! said 'on one node'; }
+relay_is_off() { everywhere '! systemctl is-active qdisk-relay > /dev/null'; }
 relay_has_logged() { [ "$(machine 2 journalctl -u qdisk-relay | grep -c "$2")" = "$1" ]; }
 relay_ignores_replayed_and_forged_requests() {
-	machine 1 timeout 300 python3 - /usr/libexec/qdisk/qdisk-relay call 2 $'undo\nreplayed' < tests/system/machines/relay_replay.py &&
-		await relay_has_logged 1 'node 1 ignored' && relay_has_logged 1 'undo replayed'
+	machine 1 timeout 300 python3 - /usr/libexec/qdisk/qdisk-setup-helper relay-call 2 $'check\ntotem.replayed=' < tests/system/machines/relay_replay.py &&
+		await relay_has_logged 1 'node 1 ignored' && relay_has_logged 1 'check totem.replayed'
 }
 readable_key_is_rejected() {
 	on 1 'chmod o+r /etc/corosync/authkey' && refused 'set reboot=0' 'n1: .*other than root' && on 1 'chmod o-r /etc/corosync/authkey'
@@ -192,7 +193,16 @@ crmsh_sees_the_setting() {
 	on 1 'qdisk-tool set token=3500 --yes' && on 2 'crm corosync get totem.token' && said 3500 && everywhere "grep -q 'config_version: 8' $conf"
 }
 
-# ---- remove-node ----
+# ---- The disk ----
+
+all_vote_with() { status_is label "$1" && status_is vote.state cast; }
+disk_is_replaced() { page "Replacing the quorum disk" && all_vote_with alpha-2; }
+disk_is_removed_and_added() {
+	on 1 'qdisk-tool remove-disk --yes' && everywhere '! systemctl is-enabled qdiskd && ! systemctl is-active qdiskd' > /dev/null &&
+		on 2 'qdisk-tool add-disk /dev/quorum --overwrite --yes' && everywhere 'systemctl --quiet is-enabled qdiskd' && all_vote_with alpha
+}
+
+# ---- Nodes ----
 
 # is_removed N: the last node is gone from all configurations, and the votes suit the others.
 is_removed() {
@@ -214,6 +224,15 @@ node_is_removed_by_pcs() {
 	on 1 'pcs resource create all ocf:pacemaker:Dummy clone; crm_resource --wait' &&
 		on 1 'qdisk-tool remove-node n4 --yes' && said 'pcs cluster node remove' && is_removed 4
 }
+node_is_added() {
+	members=(1 2 3 4)
+	await status_is corosync.total_votes 7 && on 2 'qdisk-tool test-fence n4' && await status_is safe true
+}
+n4_fence='n4 fence_ipmilan ip=192.0.2.14 password=secret'
+node_is_added_by_pcs() {
+	on 1 "pcs host auth n4 -u hacluster -p secret; qdisk-tool add-node n4 192.0.2.4 --fence '$n4_fence' --yes" && said 'pcs cluster node add' && node_is_added
+}
+node_is_removed_by_crmsh() { on 1 'qdisk-tool remove-node n4 --yes' && said 'crm cluster run' && is_removed 4; }
 n3_is_fenced() { machine 1 crm_mon -1 | grep 'OFFLINE.*n3' > /dev/null && status_is fencing.node ''; }
 failed_node_is_removed_only_after_fencing() {
 	everywhere 'echo wrong > /root/power.password' && machine_off 3 && members=(1 2) && await nodes 2 && await status_is visible '1 2' &&
@@ -235,20 +254,25 @@ part_setup() {
 	scenario stopped_relay_is_reported
 	scenario relay_ignores_replayed_and_forged_requests
 	scenario readable_key_is_rejected
+	scenario disk_is_replaced
+	scenario disk_is_removed_and_added
 	scenario unsafe_removals_are_rejected
 	scenario running_node_is_removed
 	scenario change_is_reverted_if_qdiskd_cannot_use_it
 }
 part_managed() {
 	step pcs_creates_cluster pcs_creates_cluster
+	scenario relay_is_off
 	scenario pcs_sees_the_setting
 	scenario node_is_removed_by_pcs
+	scenario node_is_added_by_pcs
 	scenario crmsh_takes_over
 	scenario crmsh_sees_the_setting
+	scenario node_is_removed_by_crmsh
 	scenario failed_node_is_removed_only_after_fencing
 }
 
-machines_begin "$root.managers/upper:$root" || exit 99
+machines_begin "$root.managers/upper:$root" && spare_disk_add || exit 99
 power_switch &
 trap 'kill '$!'; machines_end' EXIT
 [ $# != 0 ] || set -- setup managed

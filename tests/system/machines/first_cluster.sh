@@ -68,18 +68,17 @@ virtual_address() {
 		<nvpair id="address-mask" name="cidr_netmask" value="24"/></instance_attributes></primitive>' && await address_up
 }
 
-# Follow qdisk-admin(7), "Adding a node with setup". The new node joins before
-# n2 does, which is the harder order.
+# Follow qdisk-admin(7), "Adding a node".
 third_node() {
 	local before
 	before=$(harm)
 	packages 3 || return 1
-	printf '%s\n' '' 192.0.2.13 fence 'a "secret"' > "$M/answers"
+	printf '%s\n' '' 192.0.2.13 fence 'a "secret"' yes > "$M/answers"
 	: > "$M/terminal.1"
-	typed 1 'qdisk-tool setup /dev/quorum --node "n3 192.0.2.3"' &
+	typed 1 'qdisk-tool add-node n3 192.0.2.3' &
 	setup=$!
 	await has_code && code > "$M/answers" || return 1
-	typed 3 'qdisk-tool join /dev/quorum' && typed 2 'qdisk-tool join /dev/quorum' && wait "$setup" &&
+	typed 3 'qdisk-tool join /dev/quorum' && wait "$setup" &&
 		await all_three_are_safe && [ "$(harm)" = "$before" ] && machine 2 qdisk-tool test-fence | grep n3
 }
 harm() { for n in 1 2; do cat "$M/n$n/boot"; machine $n journalctl -b -u corosync | grep -c 'non-primary component'; done; }

@@ -84,6 +84,11 @@ machines_begin() {
 	truncate -s 4M "$M/lun.img"
 	M_LUN=$(losetup --find --show "$M/lun.img")
 }
+# spare_disk_add: give all machines a second disk, /dev/spare. Call this before they boot.
+spare_disk_add() {
+	mkdir "$M/dev" && truncate -s 8M "$M/spare.img" && M_SPARE=$(losetup --find --show "$M/spare.img") &&
+		cp -a "$M_SPARE" "$M/dev" && ln -s "${M_SPARE##*/}" "$M/dev/spare"
+}
 in_switch() { nsenter -t "$M_SWITCH" -n -- "$@"; }
 
 machines_end() {
@@ -93,6 +98,7 @@ machines_end() {
 	done
 	kill "$M_SWITCH"
 	[ -z "${M_LUN:-}" ] || losetup -d "$M_LUN"
+	[ -z "${M_SPARE:-}" ] || losetup -d "$M_SPARE"
 	umount -l "$M"
 	rmdir "$M"
 	find "$M_CGROUP" -depth -type d -exec rmdir {} + 2> /dev/null

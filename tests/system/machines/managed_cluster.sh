@@ -38,7 +38,7 @@ page() {
 	local commands line n=${2:-1}
 	commands=$(page_commands qdisk-setup.7 "$1" | grep .) || { diag "there are no commands in '$1'"; return 1; }
 	while read -r _ line; do
-		case $line in 'qdisk-tool add '* | 'qdisk-tool remove') line="${line/mapper\//} --yes" ;; esac
+		case $line in 'qdisk-tool add-disk '* | 'qdisk-tool remove-disk') line="${line/mapper\//} --yes" ;; esac
 		diag "n$n# $line"
 		machine "$n" timeout 600 sh -c "$line" < /dev/null 2>&1 | sed 's/^/#     /' || return 1
 	done <<< "$commands"

@@ -113,7 +113,7 @@ device_update_keeps_quorum() {
 }
 
 qnetd_returns() {
-	typed 1 'qdisk-tool remove --yes' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
+	typed 1 'qdisk-tool remove-disk --yes' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
 		typed 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected &&
 		typed 2 'dpkg --remove qdisk-pcs qdisk' && device_is 2 Net Connected &&
 		typed 2 'systemctl restart corosync-qdevice' && await device_is 2 Net Connected

@@ -71,6 +71,7 @@ page_run_command() {
 	'scp -rp n1:'*) machine 1 tar -c "${command:11:-5}" | machine "$1" tar -x -C / ;;
 	# Without a terminal, mkqdisk needs these options for a disk that is not blank.
 	'mkqdisk -c '*) machine "$1" timeout 600 sh -ec "$command -y --overwrite" ;;
+	'qdisk-tool replace-disk '*) machine "$1" timeout 600 sh -ec "$command --label $label. --overwrite --yes" ;;
 	*) echo "${answer:-yes}" | machine "$1" timeout 600 sh -ec "$command" ;;
 	esac
 }
@@ -175,7 +176,7 @@ disk_is_lost_for_good() {
 		page troubleshooting "The disk is lost and all nodes are running" && disks_change
 }
 node_more() {
-	corosync_restart_has_aged && set_up "$(first_command "Adding a node with setup") $(switch_of 3)" 2 3 && members=(1 2 3)
+	corosync_restart_has_aged && set_up "$(first_command "Adding a node") --yes $(switch_of 3)" 3 && members=(1 2 3)
 }
 corosync_restart_has_aged() { sleep 60; } # qdisk-admin(7) requires a minute of uptime
 node_less() { page admin "Removing a node manually" && page admin "Cleaning up after a removed node" && members=(1 2); }
@@ -304,10 +305,10 @@ day() {
 
 machines_begin "$root.managers/upper:$root" || exit 99
 RIG_ST=$M
-mkdir "$M/dev" && truncate -s 8M "$M/spare.img" && second=$(losetup --find --show "$M/spare.img") || exit 99
-cp -a "$second" "$M/dev" && ln -s "${second##*/}" "$M/dev/spare" && touch "$M/samples" "$M/seen"
+spare_disk_add || exit 99
+touch "$M/samples" "$M/seen"
 power_switch &
-trap 'kill '$!'; losetup -d "$second"; machines_end' EXIT
+trap 'kill '$!'; machines_end' EXIT
 [ -n "${DAYS:-}${PAIRS:-}${STEPS:-}" ] || DAYS=$RANDOM
 [ "${PAIRS:-}" != all ] || PAIRS=${tasks[*]}
 diag "DAYS='${DAYS:=}' PAIRS='${PAIRS:=}' STEPS='${STEPS:=}'"

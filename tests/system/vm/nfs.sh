@@ -115,27 +115,11 @@ tools_work_with_file() {
 	[ "$(lifetimes)" = "$before" ]
 }
 
-# Install a stand-in for the three commands of crmsh that "qdisk-tool add" and "remove" use.
-crm_install() {
-	on 1 'cat > /usr/sbin/crm <<-"END"
-		#!/bin/sh -e
-		on_n2() { echo "$1; exit" | socat -t 300 - TCP:192.0.2.2:99; }
-		conf=/etc/corosync/corosync.conf
-		case $2 in
-		push) on_n2 "echo $(base64 -w 0 $conf) | base64 -d > $conf" ;;
-		reload) corosync-cfgtool -R ;;
-		run) on_n2 "$3" & $3; wait ;;
-		esac
-		END
-		chmod +x /usr/sbin/crm'
-}
-
 disk_is_removed_added_and_migrated() {
-	crm_install
-	on 1 "qdisk-tool remove --yes; rm $FILE" | tee "$lab/remove"
+	on 1 "qdisk-tool remove-disk --yes; rm $FILE" | tee "$lab/remove"
 	refute grep 'cannot be converted' "$lab/remove"
 	refute on 2 'systemctl is-active qdiskd'
-	on 1 'qdisk-tool add /mnt/nas/beta.qdisk --yes'
+	on 1 'qdisk-tool add-disk /mnt/nas/beta.qdisk --yes'
 	cluster_recovers
 
 	on 2 "mkqdisk -y -c $FILE -l alpha"

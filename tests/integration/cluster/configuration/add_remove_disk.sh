@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# add_remove_disk.sh: qdisk-tool add and remove on a running pair, with real corosync and qdiskd.
+# add_remove_disk.sh: qdisk-tool add-disk and remove-disk on a running pair that has no relay, with real
+# corosync and qdiskd. changes_by_relay.sh has the other commands.
 # The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools
 # work on the file $RIG_ST/cib.xml, if a scenario has created it.
 # shellcheck source=tests/integration/cluster/cluster.sh
@@ -80,15 +81,16 @@ tool_ends() {
 }
 succeeds() { tool_start "$@"; tool_ends 0; }
 fails() { tool_start "$@"; tool_ends 1; }
+leaves_steps() { tool_start "$@"; tool_ends 3; }
 said() { grep -qE -- "$1" "$RIG_ST/said" || { sed 's/^/# /' "$RIG_ST/said"; return 1; }; }
 
 vote_is_counted() { total_votes_are 1 3 || total_votes_are 2 3; }
 add_succeeds() {
-	succeeds add /dev/qlun --yes
+	succeeds add-disk /dev/qlun --yes
 	vote_is_counted	# at once: add has waited for it
 	said '^-.*expected_votes: 2'
 	refute grep -E 'expected_votes|two_node' "$RIG_ST"/n[12]/corosync.conf
-	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-bundle" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
+	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-setup-helper" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
 }
 
 add_refuses_option_that_needs_a_restart() {
@@ -96,7 +98,7 @@ add_refuses_option_that_needs_a_restart() {
 	manager_is crm
 	for option in last_man_standing wait_for_all; do
 		pair_starts "$option: 1"
-		fails add /dev/qlun --yes
+		fails add-disk /dev/qlun --yes
 		said "corosync is running with $option"
 		nothing_was_changed
 	done
@@ -107,16 +109,16 @@ add_refuses_file_that_corosync_would_not_start_with() {
 	pair_starts
 	sed -i 's/nodeid: 2/&\n\t\tquorum_votes: 2/; /quorum_votes: 1/d' "$RIG_ST"/n[12]/corosync.conf
 	files_remember
-	fails add /dev/qlun --yes
+	fails add-disk /dev/qlun --yes
 	said 'quorum.device.votes must be specified'
 	nothing_was_changed
 }
 
 add_changes_nothing_without_consent() {
 	pair_starts
-	fails add /dev/qlun
+	fails add-disk /dev/qlun
 	said 'without a terminal'
-	succeeds add /dev/qlun --show
+	succeeds add-disk /dev/qlun --show
 	said '^-.*two_node: 1'
 	nothing_was_changed
 }
@@ -125,32 +127,49 @@ add_changes_nothing_without_consent() {
 add_on_a_terminal_asks_once() {
 	manager_is crm
 	pair_starts
-	printf 'y\nn\n' | node_exec 1 env PATH="$RIG_BUILD:$PATH" script -qec 'qdisk-tool add /dev/qlun' /dev/null > "$RIG_ST/said" &
+	printf 'y\nn\n' | node_exec 1 env PATH="$RIG_BUILD:$PATH" script -qec 'qdisk-tool add-disk /dev/qlun' /dev/null > "$RIG_ST/said" &
 	tool_pid=$!
 	tool_ends 0
 	mkqdisk_in 1 -f rig > /dev/null
 	vote_is_counted
 }
 
-add_shows_changes_for_proxmox_and_unmanaged_clusters() {
+add_prints_the_steps_for_proxmox_and_unmanaged_clusters() {
 	manager_is none
-	succeeds add /dev/qlun --yes
-	said '^-.*expected_votes: 2'
-	said 'mkqdisk -c /dev/qlun -l rig'
 	node_exec 1 install -D /etc/corosync/corosync.conf /etc/pve/corosync.conf
-	succeeds add /dev/qlun --yes
+	succeeds add-disk /dev/qlun --show
 	node_exec 1 rm -r /etc/pve
 	said '^Changes to /etc/pve/corosync.conf'
 	said '^\+.*fence: none'
 	refute grep -E '^\+[[:space:]]*[a-z_]+: [^ ]+ ' "$RIG_ST/said"	# Proxmox VE reads one word
 	nothing_was_changed
+	leaves_steps add-disk /dev/qlun --yes
+	said 'on every node: systemctl enable --now qdiskd'
+	files_are_unchanged
+	steps_are_taken
+	qdiskd_start 1 2
+	succeeds add-disk /dev/qlun --yes
+	said '^Nothing to do'
+	vote_is_counted
+	leaves_steps set tko_up=3
+	steps_are_taken
+	await 10 status_is 2 .timings.tko_up 3
+	succeeds set tko_up=3
+	said '^Nothing to do'
+}
+# Do what the command has printed: apply the difference on both nodes, and reload.
+steps_are_taken() {
+	local n
+	said 'on one node: corosync-cfgtool -R'
+	for n in 1 2; do sed -n '/^@@/,/^This command/p' "$RIG_ST/said" | patch -s --no-backup-if-mismatch "$RIG_ST/n$n/corosync.conf"; done
+	node_exec 1 corosync-cfgtool -R > /dev/null
 }
 
 add_rolls_back_when_a_command_fails() {
 	manager_is crm
 	pair_starts
 	echo 'cluster run' > "$RIG_ST/manager.fails"
-	fails add /dev/qlun --yes
+	fails add-disk /dev/qlun --yes
 	[ ! -e "$RIG_ST/manager.fails" ]
 	files_are_unchanged
 	await 5 pair_has_no_device
@@ -158,14 +177,14 @@ add_rolls_back_when_a_command_fails() {
 
 # The label of the previous scenario is still there, and is used again.
 add_rolls_back_when_qdiskd_does_not_start_on_a_node() {
-	serving=1 fails add /dev/qlun --yes --timeout 8
+	serving=1 fails add-disk /dev/qlun --yes --timeout 8
 	said 'the quorum device is not active on node'
 	files_are_unchanged
 	await 5 pair_has_no_device
 }
 
 add_rolls_back_when_interrupted() {
-	tool_start add /dev/qlun --yes
+	tool_start add-disk /dev/qlun --yes
 	await 30 test -e "$RIG_ST/service"
 	node_exec 1 sh -c 'xargs kill < /run/tool.pid'
 	serving='' tool_ends 1
@@ -218,15 +237,15 @@ remove_is_rolled_back_and_then_succeeds() {	# FAILING_COMMAND FLAGS
 	reload_with 's/^quorum {/&\n\texpected_votes: 3/; s/model: qdisk/&\n\t\tvotes: 1/'
 	files_remember
 	echo "$1" > "$RIG_ST/manager.fails"
-	fails remove --yes
+	fails remove-disk --yes
 	said 'the previous configuration is active again'
 	files_are_unchanged
 	vote_is_counted
-	succeeds remove --yes
+	succeeds remove-disk --yes
 	await 5 pair_has_no_device "$2"
 	refute grep -E 'expected_votes|device' "$RIG_ST"/n[12]/corosync.conf
 }
-remove_with_crmsh_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'corosync reload' Quorate; }
+remove_with_crmsh_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'cluster run' Quorate; }
 remove_with_pcs_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'quorum device late' '2Node Quorate'; }
 
 # ---- Pacemaker's fencing ----
@@ -262,24 +281,24 @@ qdisk-saved-pcmk_delay_max=30s qdisk-saved-priority-fencing-delay=60" ]
 add_removes_delays_and_changes_no_agent() {
 	cib_is_adapted
 	refute grep s3cret "$RIG_ST/said"
-	succeeds add --yes
+	succeeds add-disk --yes
 	said '^Nothing to do'
-	fails add --label other --yes
+	fails add-disk --label other --yes
 	said 'already has a quorum disk; nothing was changed'
 }
 
 add_adapts_pacemaker_in_a_cluster_that_has_the_disk() {
 	cib_create no-quorum-policy=freeze
-	succeeds add --show
+	succeeds add-disk --show
 	said 'remove the fence delay pcmk_delay_max=30s from power'
 	cib_is_as_before
-	succeeds add --yes
+	succeeds add-disk --yes
 	cib_is_adapted
 }
 
 delays_are_kept() {	# REASON
 	cib_summary > "$RIG_ST/cib.before"
-	succeeds add --yes
+	succeeds add-disk --yes
 	cib_is_as_before
 	said "delays are kept, because $1"
 }
@@ -302,7 +321,7 @@ add_keeps_delays_unless_quorum_decides_the_race() {
 
 failed_remove_does_not_restore_the_delays() {
 	echo 'quorum device' > "$RIG_ST/manager.fails"
-	fails remove --yes
+	fails remove-disk --yes
 	said '^# set the fence delay pcmk_delay_max=30s for power'
 	cib_is_adapted
 }
@@ -310,7 +329,7 @@ failed_remove_does_not_restore_the_delays() {
 remove_restores_the_delays() { cib_is_as_before; }
 
 two_node_is_refused() {	# REASON
-	succeeds remove --show
+	succeeds remove-disk --show
 	refute grep '^+.*two_node' "$RIG_ST/said"
 	said "does not get two_node, because $1"
 }
@@ -333,7 +352,7 @@ remove_refuses_two_node_unless_fencing_decides_the_race() {
 # of the parameters.
 remove_adds_delays() {
 	{ primitive one stonith:fence_ipmilan "$2"; primitive two stonith:fence_ipmilan "$3"; } | cib_write "${@:4}"
-	succeeds remove --yes
+	leaves_steps remove-disk --yes
 	said '^\+.*two_node: 1'
 	[ "$(cib_summary | grep -c pcmk_delay_max=15s)" = "$1" ]
 }
@@ -341,7 +360,7 @@ remove_ignores_the_delay_of_a_backup_device() {
 	{ primitive one stonith:fence_ipmilan; primitive two stonith:fence_apc pcmk_delay_max=5; } | cib_write
 	sed -i "s|</configuration>|<fencing-topology><fencing-level id='a' target='n1' index='1' devices='one'/>\
 <fencing-level id='b' target='n1' index='2' devices='two'/></fencing-topology>&|" "$RIG_ST/cib.xml"
-	succeeds remove --yes
+	leaves_steps remove-disk --yes
 	[ "$(cib_summary | grep pcmk_delay_max | xargs)" = "pcmk_delay_max=15s pcmk_delay_max=5" ]
 }
 # In an unmanaged cluster, the delay must be in place when the administrator reads the advice.
@@ -363,8 +382,7 @@ remove_advises_two_node_only_with_a_fence_delay() {
 
 remove_with_pcs_takes_back_two_node_without_fencing() {
 	manager_is pcs
-	rm "$RIG_ST/cib.xml"
-	succeeds remove --yes
+	succeeds remove-disk --yes
 	await 5 pair_has_no_device Quorate
 	refute grep two_node "$RIG_ST"/n[12]/corosync.conf
 }
@@ -374,8 +392,8 @@ pair_without_two_node_does_not_get_it_from_remove() {
 	pair_starts
 	reload_with '/two_node/d'
 	primitive power stonith:fence_ipmilan | cib_write
-	succeeds add /dev/qlun --yes
-	succeeds remove --yes
+	succeeds add-disk /dev/qlun --yes
+	succeeds remove-disk --yes
 	await 5 pair_has_no_device Quorate
 	cib_is_as_before
 	rm "$RIG_ST/cib.xml"
@@ -386,26 +404,58 @@ add_with_pcs_removes_expected_votes() {
 	pair_starts
 	cib_create
 	add_succeeds
-	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} outage_mode=1 --force$' \
-		"$RIG_ST/manager.log"
+	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} --force$' "$RIG_ST/manager.log"
+	grep -q 'outage_mode: 1' "$RIG_ST/n2/corosync.conf"
 }
 
-add_fast_shortens_the_token_and_the_timeouts_that_depend_on_it() {
+# outage_mode_is on|off DEVICE_PARAMETERS...: each argument describes one fence device.
+outage_mode_is() {
+	local i=0 device
+	for device in "${@:2}"; do
+		# shellcheck disable=SC2086	# a list of words
+		primitive "fence$((++i))" stonith:$device
+	done | cib_write
+	[ -z "${levels:-}" ] || sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" "$RIG_ST/cib.xml"
+	succeeds add-disk /dev/qlun --show
+	if [ "$1" = on ]; then said '^\+.*outage_mode: 1'; else refute grep outage_mode "$RIG_ST/said"; fi
+}
+add_enables_outage_mode_only_if_every_node_has_power_fencing() {
+	outage_mode_is on 'fence_ipmilan pcmk_host_list=n1' 'fence_ipmilan pcmk_host_map=n2:2'
+	outage_mode_is off 'fence_ipmilan pcmk_host_list=n1'
+	outage_mode_is off 'fence_ipmilan pcmk_host_list=n1' 'fence_scsi pcmk_host_list=n2'
+	outage_mode_is off 'fence_ipmilan meta_target-role=Stopped'
+	levels="<fencing-level id='a' target='n2' index='1' devices='fence2'/>" outage_mode_is off fence_ipmilan fence_scsi
+	levels="<fencing-level id='a' target='n2' index='1' devices='fence2,fence1'/>" outage_mode_is on fence_ipmilan fence_scsi
+	rm "$RIG_ST/cib.xml"
+}
+
+add_follows_a_remove() { succeeds add-disk /dev/qlun --yes --overwrite && vote_is_counted; }
+
+set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT
 	local n
-	manager_is crm
-	pair_starts
-	sed -i 's/^totem {/&\n\tconsensus: 9000/' "$RIG_ST"/n[12]/corosync.conf
-	node_exec 1 corosync-cfgtool -R > /dev/null
-	succeeds add /dev/qlun --fast --yes
-	said 'token timeout is 1000 ms'
+	manager_is "$1"
+	succeeds set token="$2" --yes
+	said 'sees no other node with different timings'
 	for n in 1 2; do
 		node_exec $n corosync-cmapctl runtime.config.totem. quorum.device. > "$RIG_ST/keys"
-		grep -q 'totem.token (u32) = 1000$' "$RIG_ST/keys"
-		grep -q 'totem.consensus (u32) = 1200$' "$RIG_ST/keys"
-		grep -q 'device.timeout (u32) = 2000$' "$RIG_ST/keys"
+		grep -q "totem.token (u32) = $2$" "$RIG_ST/keys"
+		grep -q "device.timeout (u32) = $3$" "$RIG_ST/keys"
 	done
-	succeeds add /dev/qlun --fast --yes
-	said '^Nothing to do'
+}
+set_is_distributed_by_crmsh_and_pcs() {
+	set_is_distributed_by crm 6000 12400
+	set_is_distributed_by pcs 3000 6200
+}
+
+# crmsh reports a success here, but the other node keeps its file.
+set_fails_if_a_node_does_not_get_the_file() {
+	manager_is crm
+	files_remember
+	node_exec 1 sed -i '2i exit 0' /usr/sbin/crm
+	fails set reboot=0 --yes --timeout 5
+	said 'the nodes are using different settings'
+	said 'the previous configuration is active again'
+	files_are_unchanged
 }
 
 qdiskd_refuses_to_start_with_wait_for_all() {
@@ -432,7 +482,7 @@ qdiskd_without_cluster_conf
 scenario add_refuses_option_that_needs_a_restart
 scenario add_refuses_file_that_corosync_would_not_start_with
 scenario add_changes_nothing_without_consent
-scenario add_shows_changes_for_proxmox_and_unmanaged_clusters
+scenario add_prints_the_steps_for_proxmox_and_unmanaged_clusters
 scenario add_on_a_terminal_asks_once
 scenario add_rolls_back_when_a_command_fails
 scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
@@ -450,7 +500,10 @@ scenario add_adapts_pacemaker_in_a_cluster_that_has_the_disk
 scenario failed_remove_does_not_restore_the_delays
 scenario remove_with_pcs_rolls_back_or_removes_expected_votes
 scenario remove_restores_the_delays
-scenario add_fast_shortens_the_token_and_the_timeouts_that_depend_on_it
+scenario add_enables_outage_mode_only_if_every_node_has_power_fencing
+scenario add_follows_a_remove
+scenario set_is_distributed_by_crmsh_and_pcs
+scenario set_fails_if_a_node_does_not_get_the_file
 scenario remove_with_pcs_takes_back_two_node_without_fencing
 scenario pair_without_two_node_does_not_get_it_from_remove
 scenario qdiskd_refuses_to_start_with_wait_for_all

@@ -73,8 +73,7 @@ label() { mkqdisk_in 1 -y --overwrite -c "$1" -l "$2" > "$RIG_ST/mkqdisk.out" 2>
 # Relabel the disk that is not in use, and switch to it.
 disk() {
 	if has 'label: alpha'; then
-		node_exec 1 sh -c 'mkdir -p /dev/mapper; ln -sf ../qdata /dev/mapper/new'
-		page "Replacing the quorum disk"
+		label /dev/qdata beta && edit 's/label: alpha/label: beta/'
 	elif has qlun; then
 		label /dev/qdata beta && edit s/qlun/qdata/
 	else
@@ -99,7 +98,7 @@ watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restar
 disk_removed_and_readded() {
 	local n
 	for n in 1 2 3; do node_exec $n cp $file /etc/before; done
-	page "Removing the quorum disk"
+	edit '/expected_votes:/d; /^\tdevice {/,/^\t}/d'
 	for n in $(nodes); do await "$RIG_MASTER_S" service_ended qdiskd "$n"; done
 	for n in 1 2 3; do node_exec $n cp /etc/before $file; done
 	edit ''
@@ -212,11 +211,11 @@ relays_start() {
 	local n
 	for n in $(nodes); do
 		node_exec "$n" sh -c 'cd /etc/corosync && { [ -e authkey ] || seq 100 > authkey; } && chmod 400 authkey'
-		service_start relay "$n" "$RIG_BUILD/qdisk-relay" serve
+		service_start relay "$n" "$RIG_BUILD/qdisk-setup-helper" relay-serve
 		await 60 relay_answers "$n"
 	done
 }
-relay_answers() { node_exec 1 "$RIG_BUILD/qdisk-relay" call "$1" check > "$RIG_ST/seen" 2>&1; }
+relay_answers() { node_exec 1 "$RIG_BUILD/qdisk-setup-helper" relay-call "$1" check > "$RIG_ST/seen" 2>&1; }
 longer_timeouts_cause_no_disruption() {
 	relays_start
 	play page "Changing the path timeout"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # quorum_ignored.sh: with no-quorum-policy=ignore, Pacemaker fences from both sides of a
 # partition, and only a fence delay decides the race. Check that such a pair still keeps one node
-# after "qdisk-tool add". n1 is the master. Needs Pacemaker.
+# after "qdisk-tool add-disk". n1 is the master. Needs Pacemaker.
 # shellcheck source=tests/integration/cluster/fencer.inc
 . "$(dirname "$0")/../fencer.inc"
 # shellcheck source=tests/integration/service/clusters.inc
