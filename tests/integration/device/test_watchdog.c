@@ -174,6 +174,9 @@ CASE(watchdog_check_reports_path_of_missing_device, NULL,
      is(watchdog_check("/dev/no-such-watchdog", 2, false, error, sizeof(error)), -ENOENT),
      has(error, "/dev/no-such-watchdog"))
 
+CASE(watchdog_check_rejects_another_character_device, NULL,
+     is(watchdog_check("/dev/null", 2, false, error, sizeof(error)), -ENOTTY))
+
 TEST(watchdog_check_accepts_regular_file_only_in_tests)
 {
 	driver_start(NULL, NULL);
