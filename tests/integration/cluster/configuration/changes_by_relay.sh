@@ -56,7 +56,13 @@ cluster_is_set_up() {
 	resources_add "$(primitive service ocf:pacemaker:Dummy | tr -d '\n')" "$(prefers service 1)"
 	await 60 service_start_time > /dev/null 2>&1
 	everywhere .vote.state cast
+	# shellcheck disable=SC2016	# expanded inside the node
+	program_wrap 1 corosync-cfgtool '[ ! -e /run/stall ] || { : > /run/stalled; while [ -e /run/stall ]; do sleep 0.1; done; exit 1; }
+		[ ! -e /run/instead ] || { line=$(cat /run/instead); rm /run/instead; eval "$line"; exit 1; }'
 }
+
+# instead_of_reload LINE: the next command on n1 runs this line of shell when it wants to reload corosync.
+instead_of_reload() { echo "$1" | node_exec 1 tee /run/instead > /dev/null; }
 
 show_executes_nothing() {
 	local before
@@ -103,7 +109,6 @@ change_fails() {
 commands_do_not_overlap() {
 	local before
 	before=$(files)
-	program_wrap 1 corosync-cfgtool '[ ! -e /run/stall ] || { : > /run/stalled; while [ -e /run/stall ]; do sleep 0.1; done; exit 1; }'
 	change_stalls set reboot=0
 	tool 2 1 set path_timeout=200s --yes
 	said 'another command on n1 is changing the cluster'
@@ -121,6 +126,18 @@ revert_is_not_claimed_for_a_file_that_was_edited_meanwhile() {
 	node_exec 2 grep -q path_timeout $conf
 	tool 1 0 set reboot= path_timeout= --yes
 	refute grep -E 'reboot|path_timeout' <(files)
+}
+
+revert_is_not_claimed_for_the_edits_of_a_killed_command() {
+	instead_of_reload 'kill -KILL 0'
+	tool 1 137 set reboot=0 --yes
+	tool 1 0 set reboot=0 --show
+	said '^Planned steps'
+	instead_of_reload false
+	tool 1 1 set reboot=0 --yes
+	said 'has not finished, and cannot be reverted'
+	refute node_exec 1 grep reboot /var/lib/qdisk/corosync.conf.before
+	tool 1 0 set reboot= --yes
 }
 
 steps_are_printed_unless_every_node_has_a_relay() {
@@ -201,6 +218,23 @@ disk_is_removed() {
 	[ "$(files | grep -c 'two_node=1')" = 2 ]
 }
 
+disk_is_not_labeled_for_a_cluster_with_cluster_conf() {
+	node_exec 1 touch /etc/cluster/cluster.conf
+	tool 1 1 add-disk /dev/qlun --label other --overwrite --yes
+	node_exec 1 rm /etc/cluster/cluster.conf
+	said 'CLUSTERS WITH CLUSTER.CONF'
+	refute mkqdisk_in 1 -f other
+}
+
+interrupted_addition_of_a_disk_is_reverted() {
+	local before
+	before=$(files)
+	instead_of_reload 'kill -TERM 0'
+	tool 1 1 add-disk /dev/qlun --overwrite --yes --timeout 20
+	said 'the previous configuration is active again'
+	[ "$(files)" = "$before" ]
+}
+
 # This test checks order and outcome, not timing.
 lateness_begin() { :; }
 lateness_end() { LATE_MS=0; }
@@ -213,6 +247,7 @@ harmless show_executes_nothing
 harmless set_tries_a_heuristic_on_every_node
 harmless commands_do_not_overlap
 harmless revert_is_not_claimed_for_a_file_that_was_edited_meanwhile
+harmless revert_is_not_claimed_for_the_edits_of_a_killed_command
 harmless steps_are_printed_unless_every_node_has_a_relay
 harmless replacement_is_reverted_if_a_node_lacks_the_new_disk
 harmless disk_is_replaced
@@ -220,4 +255,6 @@ harmless node_that_never_joins_can_be_removed
 harmless node_is_added
 harmless stopped_node_is_removed
 harmless disk_is_removed
+harmless disk_is_not_labeled_for_a_cluster_with_cluster_conf
+harmless interrupted_addition_of_a_disk_is_reverted
 tap_done
