@@ -202,6 +202,11 @@ disk_is_removed_and_added() {
 		on 2 'qdisk-tool add-disk /dev/quorum --overwrite --yes' && everywhere 'systemctl --quiet is-enabled qdiskd' && all_vote_with alpha
 }
 
+# This is the state after an add-disk that was killed between the reload and the start of qdiskd.
+unfinished_addition_is_completed() {
+	everywhere 'systemctl --quiet disable --now qdiskd' && on 1 'qdisk-tool add-disk --yes' && all_vote_with alpha
+}
+
 # ---- Nodes ----
 
 # is_removed N: the last node is gone from all configurations, and the votes suit the others.
@@ -256,6 +261,7 @@ part_setup() {
 	scenario readable_key_is_rejected
 	scenario disk_is_replaced
 	scenario disk_is_removed_and_added
+	scenario unfinished_addition_is_completed
 	scenario unsafe_removals_are_rejected
 	scenario running_node_is_removed
 	scenario change_is_reverted_if_qdiskd_cannot_use_it

@@ -176,6 +176,7 @@ node_add_begins() {
 node_that_never_joins_can_be_removed() {
 	node_add_begins --fence 'n3 none'
 	said 'outage mode will be switched off' "$RIG_ST/n1/tool.out"
+	# shellcheck disable=SC2016	# expanded inside the node; the command is the parent of the lock's holder
 	node_exec 1 sh -c 'kill "$(corosync-cpgtool -e | sed -n "/^qdisk-lock/{n;p}" | xargs | cut -d " " -f 1 | xargs ps -o ppid= -p | xargs)"'
 	await 30 test -s "$RIG_ST/n1/tool.exit"
 	said 'give up with: qdisk-tool remove-node n3' "$RIG_ST/n1/tool.out"
