@@ -87,11 +87,11 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 # ---- Test groups and the targets that run them ----
 
 check_unit := $(unit_programs) tests/unit/engine/undefined.sh tests/lib/tools/run_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,layers libc docs page_edit bench_report)
+check_text := $(patsubst %,tests/lint/%.sh,layers libc docs page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh $T/explore-check
-check_mutants := tests/sim/mutants/mutants.sh tests/sim/mutants/explore.sh tests/sim/mutants/fencing.sh
-check_model := tests/model/check.sh tests/model/mutants.sh
+check_mutants := tests/mutants/run.sh
+check_model := tests/model/check.sh
 check_heuristics := $(sort $(wildcard tests/integration/heuristics/*.sh))
 check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(sort $(wildcard tests/integration/device/*.sh))
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
@@ -134,7 +134,7 @@ check-short: tests-short
 	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) \
 		$(check_promises) $(check_heuristics) $(check_device)
 check-whole: tests fuzz-programs
-	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(VM_SEED) MUTANTS_ONE_IN=3 \
+	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(VM_SEED) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
 		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
 		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
 		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_cluster)
@@ -147,12 +147,13 @@ check-build: $(unit_programs) all
 check-sim: $T/sim $T/model $T/explore
 	$(Q)$(run) $(check_sim)
 check-mutants: $T/sim $T/explore all $(unit_programs)
-	$(Q)$(run) $(check_mutants)
+	$(Q)$(run) -t 7200 $(check_mutants)
 .PHONY: check-model soak-model
 check-model:
 	$(Q)$(run) $(check_model)
 soak-model:
 	$(Q)MODEL_SOAK=1 $(run) $(check_model)
+	$(Q)tests/mutants/run.sh lockstep.txt
 check-fuzz: fuzz-programs
 	$(Q)$(run) $(check_fuzz)
 check-device: all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun

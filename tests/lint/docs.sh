@@ -352,7 +352,7 @@ fi
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
 	grep -ohE '^(SCENARIO|TRACED_SCENARIO)\([A-Za-z0-9_]+' tests/sim/scenarios/*.c | cut -d '(' -f 2
 	grep -ohE '^[a-z0-9_]+\(\)' tests/integration/cluster/*/*.sh tests/lib/rig/rig_test.sh | tr -d '()'
-	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/sim/mutants/*.txt
+	sed -n 's/^= \([a-z0-9_]*\): .*/mutant_\1/p' tests/mutants/*.txt
 } >"$dir/tests"
 sed -n 's/^\s\+//p' tests/sim/properties.txt | sort -u >"$dir/cited"
 check property_list_cites_tests test "$(wc -l <"$dir/cited")" -gt 60

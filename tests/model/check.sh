@@ -7,7 +7,7 @@
 #
 # For each configuration in configurations.txt, Spin proves no-split-brain while the guard's C code
 # runs in lock step. Then each rule that the configuration needs is removed from the model in turn,
-# and Spin must find a split brain. README has the details.
+# and Spin must find a split brain, and a difference from the code. README has the details.
 #
 # Environment: BUILD       the verifiers are built in its subdirectory spin (default build/)
 #              CC          the compiler (default gcc)
@@ -44,6 +44,12 @@ remove() {
 	expect "split brain" "$1" "$2" "split brain without $2"
 }
 
+# compare CONFIGURATION RULE: remove the rule from the model, which must then differ from the code.
+compare() {
+	refute "$out/guard" "$1" "$2"
+	expect difference "$1" "$2" "the model without $2 differs from the code"
+}
+
 # show_progress CONFIGURATION: refute the claim that the vote never passes to another partition.
 show_progress() {
 	refute "$out/$(model_of "$1")" "$1" no_progress
@@ -70,6 +76,11 @@ if [ "${1:-}" = --trace ]; then
 fi
 names=$*
 for configuration in ${names:-$(configurations)}; do
+	if [ "$(model_of "$configuration")" = guard ]; then
+		for rule in $(field_of "$configuration" Needs:) $(field_of "$configuration" Differs:); do
+			compare "$configuration" "$rule"
+		done
+	fi
 	[ -n "$names${MODEL_SOAK:-}" ] || [ -z "$(field_of "$configuration" Soak:)" ] || continue
 	prove "$configuration"
 	[ -z "$(field_of "$configuration" Progress:)" ] || show_progress "$configuration"

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
-# model.inc: build and run Spin's verifiers. Sourced by check.sh and mutants.sh, in the top directory.
+# model.inc: build and run Spin's verifiers. Sourced by check.sh and tests/mutants/run.sh, in the
+# top directory.
 
 out=$(readlink -m "${BUILD:-build}")/spin
 guard_sources=(count grant peers vote)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for races that random runs do not hit. Each shows why one condition in the code is
- * needed: tests/sim/mutants/mutants.sh removes the condition and expects a violation here. */
+ * needed: a mutant in tests/mutants removes the condition and expects a violation here. */
 #include "../sim.h"
 
 static struct sim_write *write_in_flight(struct sim_world *w, uint32_t by, uint32_t slot)
