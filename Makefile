@@ -169,72 +169,110 @@ $B/libcman.so.3: $B/libcman.so.3.0
 # Only the commands that need root run through this wrapper, so build products belong to the user
 # that runs make.
 as_root := tests/lib/tools/root
+cores := $(shell nproc)
+# In a part (see below), run make only through these variables, and never with the prefix "+".
+# Otherwise "make -n" executes all later lines of that part.
+submake = $(MAKE) --no-print-directory
+# Build the targets that follow, on all processors.
+build = $(submake) $(if $(Q),-s) -j $(cores)
+
+# Some targets consist of parts, which a variable selects: "make lint LINT=format" runs the recipe
+# in lint_format. $(call parts,TARGET,NAMES) expands to those recipes.
+define newline
+
+
+endef
+parts = $(foreach p,$(2),$(or $($(1)_$p),$(error "make $(1)" has no part "$p"; see "make help"))$(newline))
+# Only the command line may set these variables. A test that runs make must not inherit them.
+TESTS :=
+SOAK :=
+LINT :=
+DEMO := quorum
+BENCH := main
+
 include tests/tests.mk tests/fuzz/fuzz.mk
 
 .PHONY: demo
 demo:
+	$(call parts,demo,$(DEMO))
+define demo_quorum
 	$(Q)tests/lib/tools/packages.sh --demo
-	$(Q)$(MAKE) --no-print-directory -s -j $(cores) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot)
+	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
-
-.PHONY: demo-failover
-demo-failover:
+endef
+define demo_failover
 	$(Q)tests/lib/tools/packages.sh
-	$(Q)$(MAKE) --no-print-directory all $(rig_programs:%=$T/rig/%)
+	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/failover.sh
+endef
 
 # Benchmarks against other quorum solutions. Finished results are kept in build/bench and are not
 # measured again; remove that directory to start over.
-.PHONY: bench bench-full bench-cycle
-bench_main := power fast locked short_power short_fast short_locked tuned survivor outage cable everyday cost
-bench: bench_rounds := 7 $(bench_main)
-bench-full: bench_rounds := 7 $(bench_main) follower overload ticks split many
-bench bench-full: all $(rig_programs:%=$T/rig/%)
+.PHONY: bench
+bench: all $(rig_programs:%=$T/rig/%)
+	$(call parts,bench,$(BENCH))
+define compare
 	$(Q)tests/lib/tools/packages.sh --bench
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh $(bench_rounds)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh 7 $(1)
 	$(Q)tests/bench/report.sh $B/bench tests/bench
-bench-cycle: all $(helpers) $T/sim
+endef
+main_benchmarks := power fast locked short_power short_fast short_locked tuned survivor outage cable everyday cost
+bench_main = $(call compare,$(main_benchmarks))
+bench_full = $(call compare,$(main_benchmarks) follower overload ticks split many)
+define bench_cycle
+	$(Q)$(build) $(helpers) $T/sim
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/cycle.sh
+endef
 
 # ---- Lint: two compilers with warnings as errors, static analyzers, sanitizers ----
 
-.PHONY: lint lint-run lint-gcc lint-static lint-sanitize-build lint-format lint-c lint-text lint-sanitize
+.PHONY: lint
 lint:
-	$(Q)tests/lib/tools/packages.sh --lint
-	$(Q)$(MAKE) --no-print-directory lint-run
-lint-run: lint-gcc lint-static lint-sanitize
-# These parts have no time limits and leave the default build alone, so tests can run beside them.
-lint-static: lint-format lint-c lint-text lint-sanitize-build
-lint-format:
-	$(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
-c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
+	$(if $(LINT),,$(Q)tests/lib/tools/packages.sh --lint)
+	$(call parts,lint,$(or $(LINT),gcc static sanitize))
 # The tests reuse these objects.
-lint-gcc:
-	$(Q)$(MAKE) --no-print-directory -j $(cores) --always-make CC=gcc WERROR=1 tests >/dev/null
+lint_gcc = $(Q)$(build) --always-make CC=gcc WERROR=1 tests >/dev/null
+# These parts have no time limits and leave the default build alone, so tests can run beside them.
+define lint_static
+	$(lint_format)
+	$(lint_c)
+	$(lint_text)
+	$(sanitize_build)
+endef
+lint_format = $(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
+c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
 # Unlike gcc, clang finds the same warnings without optimization.
-lint-c:
-	$(Q)$(MAKE) --no-print-directory -j $(cores) B=build/clang CC=clang CFLAGS=-O0 WERROR=1 tests >/dev/null
+define lint_c
+	$(Q)$(build) B=build/clang CC=clang CFLAGS=-O0 WERROR=1 tests >/dev/null
 	$(Q)cppcheck -j $(cores) --quiet --std=c11 --error-exitcode=1 --inline-suppr \
 		--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE \
 		$(c_files)
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
-lint-text:
+endef
+define lint_text
 	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/manager_stand_in tests/lib/rig/systemctl_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 	$(Q)tests/mutants/run.sh --check
+endef
 # Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
-.PHONY: lint-workflow
-lint-workflow: export PATH := $(PATH):$(CURDIR)/build/actionlint/bin
-lint-workflow:
-	$(Q)command -v actionlint >/dev/null || micromamba create -q -y -p $(CURDIR)/build/actionlint -c conda-forge actionlint
-	$(Q)actionlint .github/workflows/*.yml
-sanitize_cflags := CFLAGS='-O1 -g1'
-lint-sanitize-build:
-	$(Q)$(MAKE) --no-print-directory -j $(cores) SANITIZE=address,undefined $(sanitize_cflags) tests >/dev/null
+actionlint_path = PATH="$$PATH:$(CURDIR)/build/actionlint/bin"
+define lint_workflow
+	$(Q)$(actionlint_path); command -v actionlint >/dev/null || micromamba create -q -y -p $(CURDIR)/build/actionlint -c conda-forge actionlint
+	$(Q)$(actionlint_path); actionlint .github/workflows/*.yml
+endef
+# Build the programs with the compiler version and the C library of RHEL 9. This needs micromamba.
+define lint_el9
+	$(Q)tests/lib/tools/packages.sh --demo
+	$(Q)tests/system/machines/el9.sh
+endef
+sanitized := SANITIZE=address,undefined CFLAGS='-O1 -g1'
+sanitize_build = $(Q)$(build) $(sanitized) tests >/dev/null
 # The explorer is left out, because it takes four times as long as the simulator.
-lint-sanitize: lint-sanitize-build
-	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined $(sanitize_cflags) check_sim='$$(short_sim)' check-unit check-sim
+define lint_sanitize
+	$(sanitize_build)
+	$(Q)$(submake) $(sanitized) check_sim='$$(short_sim)' check TESTS='unit sim'
+endef
 
 # ---- The manual as HTML ----
 
@@ -301,45 +339,39 @@ include qdiskd/packages/packages.mk
 clean:
 	rm -rf build 2>/dev/null || $(as_root) rm -rf build	# root owns the test machines
 help:
-	@echo 'all            build (default)'
-	@echo 'check          install missing packages and run the main tests; five minutes'
-	@echo 'check-all      run all tests that fit into an hour, including mutants, fuzzing and random faults'
-	@echo 'coverage       print the line coverage of check, or of the tests in COVERAGE_OF='
-	@echo 'check-unit     run the unit tests and check the documentation; needs no root'
-	@echo 'check-sim      run the simulator with fixed seeds and named scenarios'
-	@echo 'traces         regenerate tests/sim/traces, with which check-sim compares its results'
-	@echo 'check-mutants  break one rule of the protocol at a time, and check that a test notices'
-	@echo 'check-fuzz     run every fuzz target for a few seconds, starting from the stored inputs'
-	@echo 'fuzz           fuzz each target for SECONDS=180, or TARGET= alone; fuzz-corpus keeps what was found'
-	@echo 'check-device   mkqdisk, aio and heuristics on loop devices and namespaces'
-	@echo 'check-cluster  real corosync nodes in namespaces'
-	@echo 'check-debian13 the packages on fresh machines with systemd: setup, reboots, power cuts, upgrades; or check-debian12'
-	@echo 'check-el9      build with the compiler version and the C library of RHEL 9; needs micromamba'
-	@echo 'check-reproducible  build the Debian and RPM packages twice, and compare them'
-	@echo 'check-release  follow the README of the source archive on two bare Debian 13 machines'
-	@echo 'random         random faults on real corosync: SECONDS=180 SEED= CAMPAIGN= PLAN='
-	@echo 'service        compare a service with and without a quorum disk under single faults; hours; CASES= selects some'
-	@echo 'everyday       check that transient faults stop no service; more than an hour'
-	@echo 'soak           run all long tests; many hours'
-	@echo 'soak-vm        self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
-	@echo 'explore        simulate every order of events in a small cluster with few faults; ten minutes'
-	@echo 'soak-sim       run the simulator with new seeds for SECONDS=180, on all processors'
-	@echo 'soak-memory    check that a million failed reads and ten thousand reloads leak no memory'
-	@echo 'soak-cman      libcman, cman_tool and ccs_config_validate under valgrind, and with sanitizers'
-	@echo 'rounds         ROUNDS=10 rounds of the cluster scenarios, the long ones too; ROUNDS_OF= some of them'
-	@echo 'demo           show node failures and a network partition on three corosync nodes'
-	@echo 'demo-failover  show the downtime of a web server under Pacemaker during seven faults'
-	@echo 'bench          compare failover times and cost with two_node, qnetd, sbd and fencing alone; two hours'
-	@echo 'bench-full     the same with all benchmarks; both resume after an interruption'
-	@echo 'bench-cycle    cost of a cycle: I/O, system calls, allocations, instructions'
-	@echo 'lint           check formatting, warnings, scripts and manual pages, and run analyzers and sanitizers'
-	@echo 'lint-workflow  check the CI workflow; needs actionlint or micromamba'
-	@echo 'html           the manual for a browser, in build/html'
-	@echo 'install        DESTDIR= prefix= sbindir= libdir= ... are respected'
-	@echo 'dist           the source archive, in build/dist'
-	@echo 'deb            packages for this release of Debian or Ubuntu, in build/deb'
-	@echo 'rpm            build RPM packages in build/rpm; they have not been tested on RHEL'
-	@echo 'clean          remove build/'
-	@echo 'variables      CC CFLAGS LDFLAGS V=1 WERROR=1 SANITIZE=address,undefined'
+	@echo 'Build and install:'
+	@echo '  all             build the programs (default); CC= CFLAGS= LDFLAGS= V=1 WERROR=1 SANITIZE=address,undefined'
+	@echo '  install         install them; DESTDIR= prefix= sbindir= libdir= and others are respected'
+	@echo '  install-pcs     install the files that make pcs and Proxmox VE work with qdiskd'
+	@echo '  html            the manual for a browser, in build/html'
+	@echo '  dist            the source archive, in build/dist'
+	@echo '  deb             packages for this release of Debian or Ubuntu, in build/deb'
+	@echo '  rpm             RPM packages, in build/rpm; they have not been tested on RHEL'
+	@echo '  clean           remove build/'
+	@echo '  help            print this list'
+	@echo
+	@echo 'Try:'
+	@echo '  demo            show node failures and a network partition on three corosync nodes'
+	@echo '                  DEMO=failover shows the downtime of a web server under Pacemaker instead'
+	@echo '  bench           compare failover times and cost with two_node, qnetd, sbd and fencing alone; two hours'
+	@echo '                  BENCH=full runs all benchmarks; BENCH=cycle measures the cost of a cycle'
+	@echo
+	@echo 'Test (see tests/README):'
+	@echo '  check           install missing packages and run the main tests; five minutes'
+	@echo '                  TESTS= selects test programs, or suites: unit sim model mutants fuzz device cluster'
+	@echo '  check-all       run all tests that fit into an hour, including mutants, fuzzing and random faults'
+	@echo '  check-build     run only the unit test programs, as the package builds do'
+	@echo '  check-debian13  test the packages on fresh machines with systemd: setup, reboots, power cuts, upgrades'
+	@echo '  check-release   follow the README of the source archive on two bare Debian 13 machines'
+	@echo '  lint            check formatting, warnings, scripts and manual pages, and run analyzers and sanitizers'
+	@echo '                  LINT= selects: gcc static (format c text) sanitize; not by default: memory workflow el9'
+	@echo '  coverage        print the line coverage of check; TESTS= selects as for check'
+	@echo '  tests           only build the test programs; FUZZ=1 builds the fuzz targets instead'
+	@echo '  traces          regenerate the reference traces of the simulator in tests/sim/traces'
+	@echo '  fuzz            fuzz each target, or TARGET= alone, for SECONDS=180'
+	@echo '  service         compare a service with and without a quorum disk under single faults; hours; CASES= selects'
+	@echo '  soak-vm         self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
+	@echo '  soak            run all long tests; many hours. SOAK= selects: model sim explore memory cman random'
+	@echo '                  tasks days everyday pairs rounds reproducible machines debian12'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

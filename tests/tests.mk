@@ -34,7 +34,7 @@ $T/explore: $(call obj,$(sort $(wildcard tests/sim/explore/*.c))) $B/libqdisk.a
 
 # Record the commit, so that the report of a failing seed can name it. When the commit changes, only
 # the file that prints it is recompiled.
-.PHONY: FORCE
+FORCE:
 $B/commit.h: FORCE
 	$(Q)mkdir -p $(@D); commit=$$(test -e .git && git describe --always --dirty 2>/dev/null) || commit=unknown; \
 		echo "#define SIM_COMMIT \"$$commit\"" >$@.new; \
@@ -51,10 +51,8 @@ vm_programs := $T/vm/witness $T/vm/writer
 helpers := $(vm_programs) $T/rig/wallclock.so $T/rig/nopaths.so $(rig_programs:%=$T/rig/%) $(cluster_programs:%=$T/cluster/%) \
 	$(device_programs:%=$T/device/%) $T/model
 
-.PHONY: tests tests-short
-tests: tests-short $T/explore $(vm_programs)
 # The programs that `make check` needs.
-tests-short: all $(unit_programs) $T/sim $(filter-out $(vm_programs),$(helpers))
+short_programs = all $(unit_programs) $(short_sim) $(filter-out $(vm_programs),$(helpers))
 
 with_fuse := faultlun fakedog
 faultlun_src := $(wildcard tests/lib/rig/faultlun*.c)
@@ -120,62 +118,70 @@ run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cma
 	MKQDISK=$(CURDIR)/$B/mkqdisk LUN_TOOL=$(CURDIR)/$T/device/lun_tool \
 	FAKEDOG=$(CURDIR)/$T/rig/fakedog RIG_BUILD=$(CURDIR)/$B BUILD=$(CURDIR)/$B QDISK_LIBEXECDIR=$(CURDIR)/$B FUZZ_TARGETS="$(fuzz_targets)" tests/lib/tools/run
 
-cores := $(shell nproc)
+# Build all test programs. With FUZZ=1, fuzz.mk builds the fuzz targets instead.
+.PHONY: tests
+ifndef FUZZ
+tests: $(short_programs) $(check_sim) $(vm_programs)
+endif
+
+# The suites that TESTS can name. suite_NAME holds the runner's arguments, and needs_NAME what must
+# be built first. Any other word in TESTS is the path of a test program.
+suite_unit = $(pairs) $(check_unit) $(check_text)
+needs_unit = all $(unit_programs)
+suite_sim = $(check_sim)
+needs_sim = $(check_sim)
+suite_model = $(check_model)
+suite_mutants = $(check_mutants)
+needs_mutants = all $(unit_programs) $T/sim $T/explore
+suite_fuzz = $(check_fuzz)
+suite_device = $(pairs) $(check_device) $(check_heuristics)
+needs_device = all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun
+suite_cluster = $(lanes) $(check_cman) $(check_cluster)
+needs_cluster = all $(helpers)
+suites_without_root := unit sim model mutants fuzz
+
+ifeq ($(TESTS),)
+  # Run these tests in parallel, because the cluster tests mostly wait. The longest test comes first.
+  # Tests that load all CPUs are left to check-all.
+  selected_needs = $(short_programs)
+  selected_run = $(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) \
+	tests/integration/service/cable.sh $(short_sim) $(check_unit) $(check_promises) $(check_heuristics) $(check_device)
+else
+  selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(helpers) $T/sim $(filter $B/%,$t)))
+  selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) \
+	$(if $(filter mutants,$(TESTS)),-t 7200) $(foreach t,$(TESTS),$(if $(suite_$t),$(suite_$t) -j 1,$t))
+endif
+
 # `check` is for interactive use and takes five minutes on two CPUs. `check-all` runs everything
-# that fits into an hour. Both install missing packages.
-.PHONY: check check-all check-short check-whole check-unit check-sim check-mutants check-fuzz check-device check-cluster
-check check-all:
-	$(Q)tests/lib/tools/packages.sh $(if $(filter check-all,$@),--all)
-	$(Q)$(MAKE) --no-print-directory -j $(cores) $(if $(filter check-all,$@),tests fuzz-programs,tests-short)
-	$(Q)$(MAKE) --no-print-directory $(if $(filter check,$@),check-short,check-whole)
-# Run these tests in parallel, because the cluster tests mostly wait. The longest test comes first.
-# Tests that load all CPUs are left to check-all.
-check-short: tests-short
-	$(Q)$(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) \
-		$(check_promises) $(check_heuristics) $(check_device)
-check-whole: tests fuzz-programs
+# that fits into an hour. Both install missing packages, unless TESTS is set.
+.PHONY: check check-all
+check:
+	$(if $(TESTS),,$(Q)tests/lib/tools/packages.sh)
+	$(if $(strip $(selected_needs)),$(Q)$(build) $(sort $(selected_needs)))
+	$(if $(filter fuzz,$(TESTS)),$(Q)$(build) tests FUZZ=1)
+	$(Q)$(if $(COVERAGE),tests/lib/tools/coverage $B) $(selected_run)
+check-all:
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(build) tests
+	$(Q)$(build) tests FUZZ=1
 	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(VM_SEED) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
 		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
 		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
 		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_cluster)
-check-unit: $(unit_programs) all
-	$(Q)$(run) $(pairs) $(check_unit) $(check_text)
+
 # The package builds run this target, which needs only cmocka in addition to the build dependencies.
 .PHONY: check-build
 check-build: $(unit_programs) all
 	$(Q)$(run) $(pairs) $(unit_programs)
-check-sim: $T/sim $T/model $T/explore
-	$(Q)$(run) $(check_sim)
-check-mutants: $T/sim $T/explore all $(unit_programs)
-	$(Q)$(run) -t 7200 $(check_mutants)
-.PHONY: check-model soak-model
-check-model:
-	$(Q)$(run) $(check_model)
-soak-model:
-	$(Q)MODEL_SOAK=1 $(run) $(check_model)
-	$(Q)tests/mutants/run.sh lockstep.txt
-check-fuzz: fuzz-programs
-	$(Q)$(run) $(check_fuzz)
-check-device: all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun
-	$(Q)$(as_root) $(run) $(pairs) $(check_device) $(check_heuristics)
-check-cluster: all $(helpers)
-	$(Q)$(as_root) $(run) $(lanes) $(check_cman) $(check_cluster)
 
-# Measure the line coverage of `make check`, or of the test programs in COVERAGE_OF. This uses a
-# separate build.
-.PHONY: coverage coverage-run check-some
+# Measure the line coverage of `make check`, in a separate build.
+.PHONY: coverage
 coverage:
 	$(Q)tests/lib/tools/packages.sh --coverage
-	$(Q)$(MAKE) --no-print-directory -j $(cores) COVERAGE=1 tests-short
-	$(Q)$(MAKE) --no-print-directory COVERAGE=1 coverage-run
-coverage-run:
-	$(Q)tests/lib/tools/coverage $B $(MAKE) --no-print-directory $(if $(COVERAGE_OF),check-some,check-short)
-check-some:
-	$(Q)$(as_root) $(run) $(COVERAGE_OF)
+	$(Q)$(build) COVERAGE=1 all
+	$(Q)$(submake) COVERAGE=1 check
 
 # Wrapper scripts that run the simulator, its model of corosync and the explorer as test programs.
-tests check-sim: $(check_sim)
-tests-short: $(short_sim)
 $T/model-check: $T/model tests/tests.mk $(wildcard tests/sim/model/*.txt)
 	$(Q)printf '#!/bin/sh\nexec %s --tap %s\n' '$(CURDIR)/$T/model' '$(sort $(wildcard $(CURDIR)/tests/sim/model/*.txt))' > $@ && chmod +x $@
 $T/sim-check: $T/sim tests/tests.mk
@@ -184,47 +190,21 @@ $T/sim-check: $T/sim tests/tests.mk
 $T/explore-check: $T/explore tests/tests.mk
 	$(Q)printf '#!/bin/sh\nexec %s --tap\n' '$(CURDIR)/$T/explore' > $@ && chmod +x $@
 
-# Explore every order of events in small configurations, and print a table of the results. This
-# takes ten minutes on two CPUs.
-.PHONY: explore
-explore: $T/explore
-	$(Q)$T/explore --all
-
 # Regenerate the reference traces that check-sim compares. Review the changes before committing.
 .PHONY: traces
 traces: $T/sim
 	$(Q)$T/sim --write-traces tests/sim/traces
 
-# `make random` injects random faults on real corosync for SECONDS seconds. To replay a run, set
-# SEED, CAMPAIGN and PLAN.
-SECONDS ?= 180
-random := RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN) RANDOM_PLAN=$(PLAN) \
-	tests/integration/cluster/random/random_faults.sh
-.PHONY: random soak soak-vm rounds everyday
-random: all $(helpers)
-	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) $(random)
-soak: all $(helpers) check-mutants soak-model soak-sim soak-memory soak-cman soak-vm explore
-	$(Q)$(as_root) RANDOM_SECONDS=1800 $(random)
-	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/configuration/task_sequences.sh
-	$(Q)$(as_root) tests/lib/tools/days 20
-	$(Q)$(MAKE) --no-print-directory everyday
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
-	$(Q)$(MAKE) --no-print-directory rounds ROUNDS=1
-	$(Q)$(MAKE) --no-print-directory rounds ROUNDS_OF="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
-	$(Q)$(MAKE) --no-print-directory check-reproducible
-	$(Q)$(MAKE) --no-print-directory check-debian13
-	$(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
-	$(Q)$(MAKE) --no-print-directory check-debian12
-
-# Test the packages on freshly installed machines with systemd and this Debian release. The first
-# run takes ten minutes longer.
-.PHONY: check-debian12 check-debian13
-check-debian12: export RELEASE := bookworm
-check-debian13: export RELEASE := trixie
-check-debian12 check-debian13:
+# $(call on_debian,RELEASE): test the packages on freshly installed machines with systemd and this
+# Debian release. The first run takes ten minutes longer.
+define on_debian
 	$(Q)tests/lib/tools/packages.sh --machines
-	$(Q)$(as_root) tests/system/machines/build.sh $$RELEASE
-	$(Q)$(as_root) RELEASE=$$RELEASE TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh changes.sh pcs_habits.sh other_tools.sh ordinary_days.sh)
+	$(Q)$(as_root) tests/system/machines/build.sh $(1)
+	$(Q)$(as_root) RELEASE=$(1) TESTS_TELL=1 $(run) -j 2 $(addprefix tests/system/machines/,managed_cluster.sh first_cluster.sh changes.sh pcs_habits.sh other_tools.sh ordinary_days.sh)
+endef
+.PHONY: check-debian13
+check-debian13:
+	$(call on_debian,trixie)
 
 # Try the source archive on two bare Debian 13 machines, as a new user would.
 .PHONY: check-release
@@ -232,76 +212,55 @@ check-release: dist
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(as_root) TESTS_TELL=1 $(run) -t 3600 tests/system/machines/release.sh
 
-# Build and install the Debian 13 package, and start it once. This takes a few minutes.
-.PHONY: check-package13
-check-package13:
-	$(Q)tests/lib/tools/packages.sh --machines
-	$(Q)$(as_root) tests/system/machines/starts_once.sh trixie
-
-# Build the Debian and RPM packages twice, and compare them.
-.PHONY: check-reproducible
-check-reproducible:
-	$(Q)tests/lib/tools/packages.sh --all
-	$(Q)tests/lib/tools/packages.sh --deb
-	$(Q)$(run) -t 3600 tests/system/machines/reproducible.sh
-
-# Build the programs with the compiler version and the C library of RHEL 9. This needs micromamba.
-.PHONY: check-el9
-check-el9:
-	$(Q)tests/lib/tools/packages.sh --demo
-	$(Q)tests/system/machines/el9.sh
-
 # Check that a service survives every fault that it survives without a quorum disk. See
 # tests/integration/service/service.sh.
 .PHONY: service
 service:
 	$(Q)tests/lib/tools/packages.sh --all
-	$(Q)$(MAKE) --no-print-directory -j $(cores) all $(helpers)
+	$(Q)$(build) all $(helpers)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service tests/integration/service/service.sh $(or $(CASES),all)
-
-# Inject all transient faults of normal operation, each at full length. This takes over an hour.
-everyday: all $(helpers)
-	$(Q)$(as_root) RIG_LONG=1 RIG_BUILD=$(CURDIR)/$B tests/integration/transient_faults/everyday.sh
-
-# Check that memory use does not grow over a million failed reads and ten thousand reloads. This
-# takes several minutes.
-.PHONY: soak-memory
-soak-memory: all $T/device/test_aio_errors $T/unit/config/test_config
-	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
 
 # Run all scenarios that need a real kernel, in virtual machines. They check that a node self-fences
 # or is reset whatever hangs, and how it handles storage failures. The machine of vm.sh tolerates any
 # delay, and uses the processor time that the other two scripts leave. Do not run more at a time: a
 # node that gets too little processor time misses Pacemaker's timeouts and is fenced.
+.PHONY: soak-vm
 soak-vm: all $(helpers)
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(as_root) BUILD=$(CURDIR)/$B tests/system/vm/image.sh debian >$B/vm.log 2>&1 || { tail $B/vm.log; exit 1; }
 	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 -j 3 $(check_vm) $(check_storage)
 
-# Check libcman and its client programs for memory errors. First run the tests that do not depend on
-# speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were
-# built without them.
-.PHONY: soak-cman soak-cman-sanitized
-memcheck := valgrind -q --vgdb=no --leak-check=full --show-leak-kinds=definite --errors-for-leak-kinds=definite
-soak-cman: all $(helpers)
-	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --log-file=@/%p" $(run) $(filter %_data.sh %_notify.sh %_stop.sh %_old.sh,$(check_cman))
-	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --error-exitcode=9" $(run) tests/integration/device/ccs_config_validate.sh
-	$(Q)$(MAKE) --no-print-directory SANITIZE=address,undefined LIBCMAN_BESIDE=$(CURDIR)/$B soak-cman-sanitized
-soak-cman-sanitized: $B/cman_tool $B/fence_node $B/ccs_config_validate $B/qdisk-readconf $(cluster_programs:%=$T/cluster/%)
-	$(Q)$(as_root) $(run) tests/integration/device/ccs_config_validate.sh
-	$(Q)$(as_root) LIBCMAN_FROM=$(CURDIR)/$B LIBCMAN_CLIENT=$(CURDIR)/$T/cluster/libcman_client \
-		$(subst RIG_BUILD=$(CURDIR)/$B,RIG_BUILD=$(LIBCMAN_BESIDE),$(run)) $(filter-out %_abi.sh %_old.sh,$(check_cman))
+# ---- Long tests: make soak [SOAK=PART...] ----
 
-# Run every cluster scenario ROUNDS times, and stop after the first round that fails.
+SECONDS ?= 180
 ROUNDS ?= 10
-ROUNDS_OF ?= $(filter-out %/random_faults.sh,$(check_cluster)) $(check_cman)
-rounds: all $(helpers)
-	$(Q)for i in $$(seq $(ROUNDS)); do echo "round $$i"; \
-		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) $(ROUNDS_OF) || exit 1; done
+.PHONY: soak
+soak:
+	$(if $(SOAK),$(call parts,soak,$(SOAK)),$(whole_soak))
+define whole_soak
+	$(Q)$(submake) check TESTS=mutants
+	$(Q)MODEL_SOAK=1 $(run) $(check_model)
+	$(call parts,soak,sim memory cman)
+	$(Q)$(submake) soak-vm
+	$(soak_explore)
+	$(Q)$(submake) soak SOAK=random SECONDS=1800
+	$(call parts,soak,tasks days everyday pairs)
+	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
+	$(Q)$(submake) soak SOAK=rounds TESTS="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
+	$(soak_reproducible)
+	$(Q)$(submake) check-debian13
+	$(call parts,soak,machines debian12)
+endef
+
+# Check all configurations of the formal models, and all mutants that the lock-step run must kill.
+define soak_model
+	$(Q)MODEL_SOAK=1 $(run) $(check_model)
+	$(Q)BUILD=$B tests/mutants/run.sh lockstep.txt
+endef
 
 # Run the simulator with fresh random seeds on all CPUs, for SECONDS seconds per campaign.
-.PHONY: soak-sim
-soak-sim: $T/sim
+define soak_sim
+	$(Q)$(build) $T/sim
 	$(Q)PROCESSORS="arm64 ppc64el" $(run) tests/sim/processors.sh
 	$(Q)$T/sim --seeds fresh --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --adversary --jobs $$(nproc) --seconds $(SECONDS)
@@ -309,3 +268,87 @@ soak-sim: $T/sim
 	$(Q)$T/sim --seeds fresh --kind outage --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind habits --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind cache --jobs $$(nproc) --seconds $(SECONDS)
+endef
+
+# Explore every order of events in small configurations, and print a table of the results. This
+# takes ten minutes on two CPUs.
+define soak_explore
+	$(Q)$(build) $T/explore
+	$(Q)$T/explore --all
+endef
+
+# Check that memory use does not grow over a million failed reads and ten thousand reloads. This
+# takes several minutes.
+define soak_memory
+	$(Q)$(build) all $T/device/test_aio_errors $T/unit/config/test_config
+	$(Q)$(as_root) QDISK_TEST_READS=1000000 QDISK_TEST_RELOADS=10000 $(run) $T/device/test_aio_errors $T/unit/config/test_config
+endef
+
+# Check libcman and its client programs for memory errors. First run the tests that do not depend on
+# speed under valgrind. Then test a build with sanitizers against a corosync and a qdiskd that were
+# built without them.
+memcheck := valgrind -q --vgdb=no --leak-check=full --show-leak-kinds=definite --errors-for-leak-kinds=definite
+define soak_cman
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --log-file=@/%p" $(run) $(filter %_data.sh %_notify.sh %_stop.sh %_old.sh,$(check_cman))
+	$(Q)$(as_root) LIBCMAN_UNDER="$(memcheck) --error-exitcode=9" $(run) tests/integration/device/ccs_config_validate.sh
+	$(Q)$(submake) SANITIZE=address,undefined LIBCMAN_BESIDE=$(CURDIR)/$B soak SOAK=cman_sanitized
+endef
+define soak_cman_sanitized
+	$(Q)$(build) $B/cman_tool $B/fence_node $B/ccs_config_validate $B/qdisk-readconf $(cluster_programs:%=$T/cluster/%)
+	$(Q)$(as_root) $(run) tests/integration/device/ccs_config_validate.sh
+	$(Q)$(as_root) LIBCMAN_FROM=$(CURDIR)/$B LIBCMAN_CLIENT=$(CURDIR)/$T/cluster/libcman_client \
+		$(subst RIG_BUILD=$(CURDIR)/$B,RIG_BUILD=$(LIBCMAN_BESIDE),$(run)) $(filter-out %_abi.sh %_old.sh,$(check_cman))
+endef
+
+# Inject random faults on real corosync for SECONDS seconds. To replay a run, set SEED, CAMPAIGN and
+# PLAN.
+define soak_random
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) RANDOM_SECONDS=$(SECONDS) RIG_BUILD=$(CURDIR)/$B RANDOM_SEED=$(SEED) RANDOM_CAMPAIGN=$(CAMPAIGN) \
+		RANDOM_PLAN=$(PLAN) tests/integration/cluster/random/random_faults.sh
+endef
+
+# Run each administrative task directly after every other.
+define soak_tasks
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) CHANGES="1 2 3 4 5 6 7 8 9 10" RIG_LIMIT=7000 $(run) -t 7100 tests/integration/cluster/configuration/task_sequences.sh
+endef
+
+# Run random sequences of administrative tasks and failures.
+define soak_days
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) tests/lib/tools/days 20
+endef
+
+# The same on fresh machines. "make check-debian13" must have built their image.
+soak_machines = $(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
+
+# Inject all transient faults of normal operation, each at full length. This takes over an hour.
+define soak_everyday
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) RIG_LONG=1 RIG_BUILD=$(CURDIR)/$B $(check_everyday)
+endef
+
+# Run the service comparison with random pairs of faults.
+define soak_pairs
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
+endef
+
+# Run every cluster script, or those in TESTS, ROUNDS times. Stop after the first round that fails.
+round_scripts = $(or $(TESTS),$(filter-out %/random_faults.sh,$(check_cluster)) $(check_cman))
+define soak_rounds
+	$(Q)$(build) $(needs_cluster)
+	$(Q)for i in $$(seq $(ROUNDS)); do echo "round $$i"; \
+		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) $(round_scripts) || exit 1; done
+endef
+
+# Build the Debian and RPM packages twice, and compare them.
+define soak_reproducible
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)tests/lib/tools/packages.sh --deb
+	$(Q)$(run) -t 3600 tests/system/machines/reproducible.sh
+endef
+
+soak_debian12 = $(call on_debian,bookworm)

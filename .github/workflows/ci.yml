@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Continuous integration on GitHub. The job runs .ci/run, so that it calls the same targets as any
-# other CI system. "make lint-workflow" checks this file with actionlint.
+# other CI system. "make lint LINT=workflow" checks this file with actionlint.
 name: CI
 
 on:

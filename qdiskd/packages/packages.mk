@@ -17,12 +17,12 @@ fill_in = sed "s/@VERSION@/$(1)/; s/@DATE@/$$(LC_ALL=C date -u -d @$(dist_time) 
 
 # The package version includes the distribution's release, so that a distribution upgrade also
 # installs the package that was built for the new release.
-.PHONY: deb deb-build
+.PHONY: deb
 deb_dir := build/deb
 deb:
 	$(Q)tests/lib/tools/packages.sh --deb
-	$(Q)umask 022 && $(MAKE) --no-print-directory deb-build
-deb-build: dist
+	$(Q)umask 022 && $(MAKE) --no-print-directory $(deb_dir)/build.log
+$(deb_dir)/build.log: dist
 	$(Q)rm -rf $(deb_dir) && mkdir -p $(deb_dir)/qdisk
 	$(Q)tar -xf $(dist_archive) -C $(deb_dir)/qdisk --strip-components=1
 	$(Q)cp -r $(deb_dir)/qdisk/qdiskd/packages/debian $(deb_dir)/qdisk/debian

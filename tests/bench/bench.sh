@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # bench.sh: compare the quorum disk with other ways of protecting two nodes from split brain, one
-# after the other on this machine. `make bench` runs the main benchmarks, `make bench-full` all.
+# after the other on this machine. `make bench` runs the main benchmarks, and with BENCH=full all.
 #
 #	bench.sh ROUNDS CELL...
 #

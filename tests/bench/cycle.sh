@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# cycle.sh: measure qdiskd's resource use in steady state, and its reaction times. `make
-# bench-cycle` runs it.
+# cycle.sh: measure qdiskd's resource use in steady state, and its reaction times.
+# `make bench BENCH=cycle` runs it.
 #
 # The cluster has three real nodes with default timings, no heuristics and no status_file. Figures
 # are per cycle of one daemon and include all its threads. The counts are exact and do not depend on

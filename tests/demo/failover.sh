@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # failover.sh: a narrated live demonstration of a web server's failover. Two nodes run Pacemaker, a
 # quorum disk provides the third vote, and a client fetches a page continuously.
-# `make demo-failover` runs it. The exit status is 0 only if every check passes.
+# `make demo DEMO=failover` runs it. The exit status is 0 only if every check passes.
 # shellcheck source=tests/integration/cluster/failover.inc
 . "$(dirname "$0")/../integration/cluster/failover.inc"
 # shellcheck source=tests/lib/rig/faults.sh

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# Run the fuzz targets. Used by `make fuzz`, `make fuzz-corpus` and smoke.sh.
+# Run the fuzz targets. Used by `make fuzz` and smoke.sh.
 #
 #   tests/fuzz/fuzz.sh run SECONDS TARGET...
 #	Fuzz the targets one after the other, each for SECONDS.

@@ -426,12 +426,22 @@ for command in "apt-get install -y make" "make demo" "make check" "make deb"; do
 	n=${at:-$n}
 done | none readme_has_its_commands_in_order
 grep -n '^    .*sudo ' README | none readme_commands_work_without_sudo
-for target in demo check deb install; do
-	grep -qE "^([a-z-]+ )*${target}[ :]" Makefile tests/tests.mk qdiskd/packages/packages.mk || echo "README's 'make $target' is no target"
-done | none readme_commands_are_targets
 grep -oE '\b(qdiskd|include|man|tests|heuristics|mkqdisk|cman-shim)/[A-Za-z0-9_*.-]+[A-Za-z0-9_*]' README |
 	while read -r f; do compgen -G "$f" >/dev/null || echo "README: $f is not there"; done |
 	none readme_files_exist
+
+# ---- Make targets ----
+
+env -u MAKEFLAGS make -pn help | sed -n 's/^\.PHONY: //p' | tr ' ' '\n' >"$dir/targets"
+env -u MAKEFLAGS make -s help | sed -n 's/^  \([a-z][^ ]*\) .*/\1/p' >"$dir/help"
+same make_help_lists_exactly_the_targets "make help" "$dir/help" "the makefiles" "$dir/targets"
+# A command is quoted, or is at the start of an indented line of a README. Messages may also begin
+# with the verb "make".
+{
+	tr '\n' '\0' <"$dir/files" | xargs -0 grep -oIE "([\"\`']|Ql )make [a-z][a-z0-9-]*"
+	grep 'README$' "$dir/files" | xargs grep -oE '^ {4,}make [a-z][a-z0-9-]*( [A-Z]|  |$)' | sed -E 's/( [A-Z]| +)$//'
+} | grep -vE ' (a|an|it|sure|the|this)$' | awk 'NR == FNR { target[$0]; next } !($NF in target)' "$dir/targets" - |
+	none documented_make_targets_exist
 
 # ---- Tables that list tests ----
 

@@ -3,7 +3,7 @@
 # Injects the transient faults of normal operation into a cluster with default settings, and
 # measures their impact: nodes lost, time without quorum, master changes and withdrawn votes. Each
 # fault is a test that fails if the impact is greater than allowed, and a row in the table printed
-# at the end. Run it with "make everyday". Needs root and /dev/fuse.
+# at the end. Run it with "make soak SOAK=everyday". Needs root and /dev/fuse.
 #
 # Environment: RIG_LONG         run all faults, with two and three nodes; takes more than an hour
 #              EVERYDAY_ONLY    run only the tests whose names match this pattern

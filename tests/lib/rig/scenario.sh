@@ -82,7 +82,7 @@ lateness_end() {
 	rm -f "$LATE_FILE"
 }
 
-# scenario_long NAME: run the scenario only if RIG_LONG is set, as in "make rounds" and "make soak".
+# scenario_long NAME: run the scenario only if RIG_LONG is set, as in "make soak SOAK=rounds".
 scenario_long() { [ -z "${RIG_LONG:-}" ] || scenario "$1"; }
 
 # This hook repairs the rig after a failed scenario, so that the next one does not fail as well. A

@@ -7,7 +7,7 @@ set -eu
 cd "$(dirname "$0")/../../.."
 dir=$PWD/build/el9
 sysroot=$dir/tools/x86_64-conda-linux-gnu/sysroot
-die() { echo "make check-el9: $*" >&2; exit 1; }
+die() { echo "el9.sh: $*" >&2; exit 1; }
 
 [ "$(uname -m)" = x86_64 ] || die "this is a $(uname -m) machine. Run the test on x86_64."
 if [ ! -e "$dir/tools/ready" ]; then

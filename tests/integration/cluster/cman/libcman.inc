@@ -19,7 +19,7 @@ libcman_enter() {
 	libcman_under
 }
 
-# Set up the memory checkers of "make soak-cman", which two variables control:
+# Set up the memory checkers of "make soak SOAK=cman", which two variables control:
 #
 # LIBCMAN_UNDER  a command under which to run each program that uses libcman. "@" stands for the
 #                directory that receives its reports, as in "valgrind -q --log-file=@/%p".

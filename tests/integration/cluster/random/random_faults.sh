@@ -38,7 +38,7 @@ campaign() {
 	else
 		not_ok "$name"
 		diag "$CAMPAIGN_WHY"
-		timeline_save "$RIG_TOP/plan" "make random SEED=$RANDOM_SEED CAMPAIGN=$1"
+		timeline_save "$RIG_TOP/plan" "make soak SOAK=random SEED=$RANDOM_SEED CAMPAIGN=$1"
 	fi
 	campaign_count
 	diag "campaign $1 took $((SECONDS - began)) s, whole again after (ms): $(sed -n 's/.*whole again after \([0-9]*\) ms/\1/p' "$RIG_ST/events" | tr '\n' ' ')"
@@ -62,7 +62,7 @@ campaigns() {
 	done
 }
 
-diag "seed $RANDOM_SEED; replay: make random SEED=$RANDOM_SEED SECONDS=$RANDOM_SECONDS"
+diag "seed $RANDOM_SEED; replay: make soak SOAK=random SEED=$RANDOM_SEED SECONDS=$RANDOM_SECONDS"
 if [ -n "${RANDOM_PLAN:-}${RANDOM_CAMPAIGN:-}" ]; then campaign "${RANDOM_CAMPAIGN:-1}"; else campaigns; fi
 diag "$SECONDS s in all:$(for kind in "${!COUNT[@]}"; do printf ' %s %s,' "$kind" "${COUNT[$kind]}"; done | sed 's/,$//')"
 tap_done
