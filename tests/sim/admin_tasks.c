@@ -5,11 +5,11 @@
  * how to apply them; see daemon.c. */
 #include "sim.h"
 
-/* Return true with the given probability in runs of the kind "habits". Other kinds consume no
+/* Return true with the given probability in runs of the kind "interference". Other kinds consume no
  * random number. */
 static bool habit(const struct sim_world *w, struct sim_rng *rng, uint32_t per_mille)
 {
-	return w->setup.kind == SIM_HABITS && sim_rng_chance(rng, per_mille);
+	return w->setup.kind == SIM_INTERFERENCE && sim_rng_chance(rng, per_mille);
 }
 
 /* ---- A node's configuration files ---- */

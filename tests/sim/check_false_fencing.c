@@ -37,7 +37,7 @@ static bool exempt(const struct sim_world *w, const struct sim_node *by,
 
 /* Return true if, from what `n` has read, a node outside its membership may be master or may be
  * bidding. */
-static bool rival_outside(const struct sim_world *w, const struct sim_node *n)
+static bool competitor_outside(const struct sim_world *w, const struct sim_node *n)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		uint32_t id = w->node[i].id;
@@ -78,7 +78,7 @@ static bool can_acknowledge(struct sim_world *w, const struct sim_node *n, uint3
 		return false;
 	if (eviction_may_be_hidden(w, n))
 		return false;
-	return !rival_outside(w, n) && sim_awake(n) && n->co.up &&
+	return !competitor_outside(w, n) && sim_awake(n) && n->co.up &&
 	       !n->d.engine.state.own.unreadable &&
 	       w->now - n->heartbeat_start <
 		       250u * n->d.engine.state.enforced.eviction_timeout_ms &&

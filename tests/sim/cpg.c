@@ -85,8 +85,8 @@ void sim_cpg_set_liveness(struct sim_world *w, struct sim_node *n, struct qd_liv
 {
 	if (liveness.disk_failed != n->cs_thread.liveness.disk_failed)
 		sim_trace_add(w, n->id,
-			      liveness.disk_failed ? "tells the ring that its LUN is dead"
-						   : "tells the ring that its LUN is back",
+			      liveness.disk_failed ? "reports a disk failure to its peers"
+						   : "retracts its report of a disk failure",
 			      0, 0, 0);
 	n->cs_thread.liveness = liveness;
 	n->cs_thread.liveness_waits = true;

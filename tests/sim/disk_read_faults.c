@@ -145,7 +145,7 @@ void sim_disk_alter_read(struct sim_world *w, struct sim_node *n)
 void sim_disk_heal(struct sim_world *w, struct sim_node *n)
 {
 	if (n->hang_until == SIM_NEVER)
-		sim_power_off(w, n, "is switched off and on: its LUN hangs");
+		sim_power_off(w, n, "is switched off and on: its quorum disk hangs");
 	n->hang_until = 0;
 	n->slow_per_mille = n->tail_per_mille = n->error_per_mille = 0;
 	n->stale_per_mille = n->torn_per_mille = 0;

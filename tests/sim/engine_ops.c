@@ -126,7 +126,7 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	if (!n->co.up || !sim_totem_flows(w, n) || !qd_has(n->co.members, victim) || !v ||
 	    !v->co.up)
 		return;
-	sim_trace_add(w, victim, "its corosync is ended by node %llu", n->id, 0, 0);
+	sim_trace_add(w, victim, "its corosync is killed by node %llu", n->id, 0, 0);
 	sim_corosync_stop(w, v, /* clean */ false);
 	sim_push(w, w->now + sim_random(w, 10, 60) * w->interval_us, SIM_EV_COROSYNC, v->index, 0,
 		 v->power_gen);
@@ -234,7 +234,7 @@ static void op_self_fence(void *ctx, enum qd_self_fence reason)
 					"resets itself though others know that it lives");
 	if (reason == QD_SELF_FENCE_SCORE)
 		sim_check_score_reboot(n->world, n);
-	sim_trace_add(n->world, n->id, "resets itself, and this is why:", 0, 0, 0);
+	sim_trace_add(n->world, n->id, "resets itself for this reason:", 0, 0, 0);
 	sim_power_off(n->world, n, qd_self_fence_text(reason));
 }
 

@@ -11,7 +11,7 @@ static void trace_node(struct sim_world *w, const struct sim_node *n, const char
 
 static void slow(struct sim_world *w, struct sim_node *n)
 {
-	trace_node(w, n, "its LUN gets slow");
+	trace_node(w, n, "its quorum disk gets slow");
 	n->slow_per_mille = (uint32_t)sim_plan_random(w, 50, 900);
 	n->slow_us = (uint32_t)sim_plan_random(w, w->interval_us / 3, 4 * w->interval_us);
 	sim_fault_later(w, n, SIM_F_DISK_SLOW, sim_fault_duration(w) * 2);
@@ -25,7 +25,7 @@ static void slow_ends(struct sim_world *w, struct sim_node *n, const struct sim_
 
 static void hang(struct sim_world *w, struct sim_node *n, uint64_t takes)
 {
-	sim_trace_add(w, n->id, "its LUN hangs for %llu ms", takes / 1000, 0, 0);
+	sim_trace_add(w, n->id, "its quorum disk hangs for %llu ms", takes / 1000, 0, 0);
 	if (n->hang_until < w->now + takes)
 		n->hang_until = w->now + takes;
 }
@@ -62,13 +62,13 @@ static void lost(struct sim_world *w, struct sim_node *n)
 {
 	if (!n->on)
 		return;
-	trace_node(w, n, "its LUN hangs for good");
+	trace_node(w, n, "its quorum disk hangs for good");
 	n->hang_until = SIM_NEVER;
 }
 
 static void errors(struct sim_world *w, struct sim_node *n)
 {
-	trace_node(w, n, "its LUN gives errors");
+	trace_node(w, n, "its quorum disk gives errors");
 	n->error_per_mille = (uint32_t)sim_plan_random(w, 100, 1000);
 	sim_fault_later(w, n, SIM_F_DISK_ERRORS, sim_fault_duration(w));
 }
@@ -98,7 +98,7 @@ static void dies(struct sim_world *w, struct sim_node *n)
 			hang(w, m, until);
 			continue;
 		}
-		trace_node(w, m, "its LUN is dead");
+		trace_node(w, m, "its quorum disk is dead");
 		m->error_per_mille = 1000;
 		sim_fault_later(w, m, SIM_F_DISK_ERRORS, until);
 	}
@@ -119,7 +119,8 @@ static void outage(struct sim_world *w, struct sim_node *n)
 			hang(w, &w->node[i], until);
 			continue;
 		}
-		sim_trace_add(w, w->node[i].id, "its LUN is dead for %llu ms", until / 1000, 0, 0);
+		sim_trace_add(w, w->node[i].id, "its quorum disk is dead for %llu ms", until / 1000,
+			      0, 0);
 		w->node[i].error_per_mille = 1000;
 		sim_fault_later(w, &w->node[i], SIM_F_DISK_ERRORS, until);
 	}
@@ -295,7 +296,10 @@ static void relabelled(struct sim_world *w, struct sim_node *n)
 
 	if (w->relabelled)
 		return;
-	sim_trace_add(w, 0, wipe ? "the LUN is made anew" : "the LUN gets another label", 0, 0, 0);
+	sim_trace_add(w, 0,
+		      wipe ? "the quorum disk is initialized again"
+			   : "the quorum disk gets another label",
+		      0, 0, 0);
 	w->relabelled = true;
 	sim_disk_format(w, 0, 1, wipe);
 	if (wipe)
@@ -307,14 +311,14 @@ static void relabelled(struct sim_world *w, struct sim_node *n)
 static void relabelled_ends(struct sim_world *w, struct sim_node *n, const struct sim_event *event)
 {
 	(void)n, (void)event;
-	sim_trace_add(w, 0, "the LUN has its label again", 0, 0, 0);
+	sim_trace_add(w, 0, "the quorum disk has its label again", 0, 0, 0);
 	sim_disk_format(w, 0, 0, /* wipe */ false);
 	w->relabelled = false;
 }
 
 static void wrong_disk(struct sim_world *w, struct sim_node *n)
 {
-	trace_node(w, n, "its path leads to another LUN");
+	trace_node(w, n, "its path leads to another quorum disk");
 	n->wrong_disk = true;
 	n->wrong_disk_since = w->now;
 	sim_fault_later(w, n, SIM_F_WRONG_DISK, sim_fault_duration(w));

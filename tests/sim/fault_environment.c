@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Faults for runs of the kind "habits": another program writes to corosync's cmap, a file server is
+/* Faults for runs of the kind "interference": another program writes to corosync's cmap, a file server is
  * down, or the administrator restarts a daemon instead of reloading it. admin_tasks.c models how
  * the configuration files are edited. */
 #include <errno.h>
@@ -98,7 +98,7 @@ static void restarts_later(struct sim_world *w, struct sim_node *n, const struct
 	restarts(w, n);
 }
 
-const struct sim_fault_row sim_habits[SIM_F_COUNT] = {
+const struct sim_fault_row sim_interference_faults[SIM_F_COUNT] = {
 	[SIM_F_FOREIGN_KEY] = { "foreign key", foreign_key, NULL },
 	[SIM_F_FILE_SERVER_DOWN] = { "file server down", file_server_down, NULL },
 	[SIM_F_NO_RELOAD] = { "restart for a reload", restarts, restarts_later },

@@ -63,10 +63,11 @@ static void put_setup(FILE *to, const struct sim_world *w)
 
 	fprintf(to,
 		"%u nodes with one vote each, %u votes of the quorum device, quorum %u.\n"
-		"interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u; token %u ms%s.\n\n",
+		"interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u; token %u ms%s.\n"
+		"Equal events of several nodes within one interval share the line of the first.\n\n",
 		s->nodes, w->device_votes, w->quorum, s->timings.interval_ms, s->timings.tko,
 		s->timings.tko_up, s->timings.upgrade_wait, s->timings.master_wait, s->token_ms,
-		s->explicit_timings ? "; interval and tko by hand" : "");
+		s->explicit_timings ? "; interval and tko are set explicitly" : "");
 }
 
 static const char *role_text(const struct sim_node *n)
@@ -76,7 +77,7 @@ static const char *role_text(const struct sim_node *n)
 	if (!n->running)
 		return "qdiskd does not run";
 	if (n->paused)
-		return "qdiskd stands still";
+		return "qdiskd is stalled";
 	switch (n->d.engine.state.role) {
 	case QD_STATE_NONE:
 		return "state none";
@@ -104,7 +105,7 @@ static void put_ending(FILE *to, const struct sim_world *w)
 			continue;
 		}
 		fprintf(to, "%s, %s; corosync %s", role_text(n),
-			n->co.cast ? "casts 1" : "no vote of the device",
+			n->co.cast ? "casts the vote" : "does not vote",
 			!n->co.up		 ? "does not run"
 			: n->co.reported_quorate ? "quorate with {"
 						 : "NOT quorate with {");

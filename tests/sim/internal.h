@@ -329,9 +329,9 @@ void sim_plan(struct sim_world *w);
 void sim_plan_event(struct sim_world *w, const struct sim_event *event);
 const char *sim_fault_text(enum sim_fault fault);
 
-/* rival.c */
-void sim_rival_begin(struct sim_world *w);
-void sim_rival_event(struct sim_world *w, const struct sim_event *event);
+/* takeover.c */
+void sim_takeover_begin(struct sim_world *w);
+void sim_takeover_event(struct sim_world *w, const struct sim_event *event);
 
 /* admin_tasks.c */
 void sim_tasks_draw(struct sim_setup *s, struct sim_rng *rng);
@@ -349,7 +349,7 @@ struct sim_fault_row {
 	void (*ends)(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
 };
 extern const struct sim_fault_row sim_faults[SIM_F_COUNT], sim_disk_faults[SIM_F_COUNT],
-	sim_admin_faults[SIM_F_COUNT], sim_tasks[SIM_F_COUNT], sim_habits[SIM_F_COUNT];
+	sim_admin_faults[SIM_F_COUNT], sim_tasks[SIM_F_COUNT], sim_interference_faults[SIM_F_COUNT];
 
 /**
  * Make the node's corosync reload a corosync.conf with other votes.

@@ -18,9 +18,9 @@ static const char *const defects[SIM_DEFECTS] = {
 };
 
 /* Without --kind, the adversary's seeds rotate through these kinds, which have random faults. */
-static const enum sim_kind adversary_kinds[] = { SIM_CHAOS,	    SIM_IO,	SIM_PAUSE,
-						 SIM_SOLE_SURVIVOR, SIM_CHAOS,	SIM_TASKS,
-						 SIM_OUTAGE,	    SIM_HABITS, SIM_CHAOS,
+static const enum sim_kind adversary_kinds[] = { SIM_CHAOS,	    SIM_IO,	      SIM_PAUSE,
+						 SIM_SOLE_SURVIVOR, SIM_CHAOS,	      SIM_TASKS,
+						 SIM_OUTAGE,	    SIM_INTERFERENCE, SIM_CHAOS,
 						 SIM_CACHE };
 
 void sim_options_put(FILE *to, const struct sim_options *o)

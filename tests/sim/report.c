@@ -34,7 +34,7 @@ static void report_setup(const struct sim_setup *s, const char *prefix)
 	printf("%s%s the assumption that what is frozen for heartbeat_timeout is reset%s%s%s%s%s%s%s%s\n",
 	       prefix, s->stall_reset ? "with" : "without", s->watchdog ? "; watchdog" : "",
 	       s->io_timeout ? "; io_timeout" : "",
-	       s->poison_pill ? "; fencing over the LUN"
+	       s->poison_pill ? "; poison-pill fencing"
 	       : s->fencing   ? "; fencing"
 			      : "",
 	       s->heuristics ? "; heuristics" : "", s->reboot ? "; reboot" : "",

@@ -407,8 +407,10 @@ bool sim_vote_poll(struct sim_world *w, struct sim_node *n, struct qd_ring_id ri
 	}
 	changed = !co->alive || co->cast != cast;
 	if (changed || co->wait_poll)
-		sim_trace_add(w, n->id, "casts %llu in ring %llu.%llu", cast, ring.node_id,
-			      ring.seq);
+		sim_trace_add(w, n->id,
+			      cast ? "casts the vote in membership %llu.%llu"
+				   : "withdraws the vote in membership %llu.%llu",
+			      ring.node_id, ring.seq, 0);
 	sim_hash(w, cast, ring.seq);
 	co->alive = true;
 	co->cast = cast;

@@ -61,14 +61,14 @@ switch_faults_clear() { rm -f "$RIG_ST"/{refuses,hangs,holds}.* "$RIG_ST"/power-
 
 # --- observations
 
-# tool NODE ARGUMENT...: run qdisk-tool, and save its output for "said".
+# tool NODE ARGUMENT...: run qdisk-tool, and save its output for "output_has".
 tool() {
 	local code=0
-	node_exec "$1" timeout 180 "$RIG_BUILD/qdisk-tool" "${@:2}" > "$RIG_ST/said" 2>&1 || code=$?
-	sed 's/^/# /; 12q' "$RIG_ST/said"
+	node_exec "$1" timeout 180 "$RIG_BUILD/qdisk-tool" "${@:2}" > "$RIG_ST/output" 2>&1 || code=$?
+	sed 's/^/# /; 12q' "$RIG_ST/output"
 	return $code
 }
-said() { grep -q -- "$1" "$RIG_ST/said"; }
+output_has() { grep -q -- "$1" "$RIG_ST/output"; }
 
 cib_file_has() { node_exec "$1" grep -q -- "$2" /var/lib/pacemaker/cib/cib.xml; }
 

@@ -19,9 +19,9 @@ mkfifo "$dir"/{asked,answer}
 chown -R $user:$user "$dir"
 
 # as_user PATH COMMAND...
-as_user() { (cd "$dir" && setpriv --reuid $user --regid $user --clear-groups env -i PATH="$1" "${@:2}") > "$dir/said" 2>&1; }
+as_user() { (cd "$dir" && setpriv --reuid $user --regid $user --clear-groups env -i PATH="$1" "${@:2}") > "$dir/output" 2>&1; }
 
-no_sudo() { ! as_user "$dir/bin" ./root true && grep -qx 'this needs root: run it as root, or install sudo' "$dir/said"; }
+no_sudo() { ! as_user "$dir/bin" ./root true && grep -qx 'this needs root: run it as root, or install sudo' "$dir/output"; }
 check root_wrapper_explains_missing_sudo no_sudo
 
 # A fake sudo that needs no password: it passes the command through a FIFO to a root process.

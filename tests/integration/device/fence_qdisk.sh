@@ -33,14 +33,14 @@ wait_for 20 test -S "$sock"
 # replies are read from stdin. Expect this exit status, these comma-separated requests (or "any"),
 # and TEXT in the output.
 agent() {
-	local want=$1 requests=$2 said=$3 code=0
+	local want=$1 requests=$2 output=$3 code=0
 	shift 3
 	cat > "$tmp/answers"
 	: > "$tmp/requests"
-	printf '%s\n' "socket_path=$sock" "$@" | "$AGENT" > "$tmp/said" 2>&1 || code=$?
-	{ echo "exit $code, said:"; cat "$tmp/said"; echo "asked:"; cat "$tmp/requests"; } > "$tmp/why"
+	printf '%s\n' "socket_path=$sock" "$@" | "$AGENT" > "$tmp/output" 2>&1 || code=$?
+	{ echo "exit $code, output:"; cat "$tmp/output"; echo "asked:"; cat "$tmp/requests"; } > "$tmp/why"
 	[ "$code" = "$want" ] && { [ "$requests" = any ] || [ "$(paste -sd, "$tmp/requests")" = "$requests" ]; } &&
-		{ [ -z "$said" ] || grep -qF -- "$said" "$tmp/said"; }
+		{ [ -z "$output" ] || grep -qF -- "$output" "$tmp/output"; }
 }
 
 plan 19
@@ -94,7 +94,7 @@ echo 0 > "$tmp/confirms"
 ack() {
 	local code=0
 	: > "$tmp/requests"
-	printf '%b' "$1" | PATH=$tmp/bin:$PATH "$TOOL" fence-ack n2 --socket "$sock" "${@:3}" > "$tmp/said" 2>&1 || code=$?
+	printf '%b' "$1" | PATH=$tmp/bin:$PATH "$TOOL" fence-ack n2 --socket "$sock" "${@:3}" > "$tmp/output" 2>&1 || code=$?
 	[ "$code" = "$2" ]
 }
 ack_twice() {
@@ -106,7 +106,7 @@ check fence_ack_asks_twice ack_twice
 ack_refused() {
 	echo 'refused its last heartbeat is too recent' > "$tmp/answers"
 	rm -f "$tmp/confirmed"
-	ack '' 1 -y -y && grep -q "its last heartbeat is too recent" "$tmp/said" && [ ! -e "$tmp/confirmed" ]
+	ack '' 1 -y -y && grep -q "its last heartbeat is too recent" "$tmp/output" && [ ! -e "$tmp/confirmed" ]
 }
 ack_confirms() {
 	echo 'ok n2.example.com 77' > "$tmp/answers"
@@ -114,7 +114,7 @@ ack_confirms() {
 }
 ack_not_confirmed() {
 	echo 1 > "$tmp/confirms"
-	ack '' 1 -y -y && grep -q "stonith_admin --confirm" "$tmp/said"
+	ack '' 1 -y -y && grep -q "stonith_admin --confirm" "$tmp/output"
 }
 check fence_ack_confirms_to_pacemaker_with_the_name_in_corosync ack_confirms
 check fence_ack_fails_if_pacemaker_rejects_the_confirmation ack_not_confirmed
@@ -125,7 +125,7 @@ check fence_ack_reports_rejection_by_daemon ack_refused
 ack_requests() {
 	local code=0
 	: > "$tmp/requests"
-	"$TOOL" fence-ack --socket "$sock" "${@:3}" < /dev/null > "$tmp/said" 2>&1 || code=$?
+	"$TOOL" fence-ack --socket "$sock" "${@:3}" < /dev/null > "$tmp/output" 2>&1 || code=$?
 	[ "$code" = "$1" ] && [ "$(cat "$tmp/requests")" = "$2" ]
 }
 ack_all() { echo ok > "$tmp/answers" && ack_requests 0 fence-missing --all; }

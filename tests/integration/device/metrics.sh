@@ -39,7 +39,7 @@ wait_for() {
 	done
 }
 
-tool() { timeout 10 "$build/qdisk-tool" metrics --socket "$dir/$1/sock" "${@:2}" 2> "$dir/said"; }
+tool() { timeout 10 "$build/qdisk-tool" metrics --socket "$dir/$1/sock" "${@:2}" 2> "$dir/output"; }
 
 # A minimal exporter: it answers each HTTP request with the current metrics.
 cat > "$dir/answer" << 'END'
@@ -79,13 +79,13 @@ file_is_whole_and_readable() {
 }
 full_disk_leaves_the_old_file() {
 	mkdir "$dir/full" && mount -t tmpfs -o size=4k none "$dir/full" && echo old > "$dir/full/qdisk.prom"
-	! tool well --textfile "$dir/full/qdisk.prom" && grep -q "No space left" "$dir/said" &&
+	! tool well --textfile "$dir/full/qdisk.prom" && grep -q "No space left" "$dir/output" &&
 		[ "$(cat "$dir/full/qdisk.prom")" = old ] && [ "$(ls "$dir/full")" = qdisk.prom ]
 	local rc=$?
 	umount "$dir/full"
 	return $rc
 }
-wrong_folder_is_told() { ! tool well --textfile /nonexistent/a && grep -q "/nonexistent/a: No such file" "$dir/said"; }
+wrong_folder_is_told() { ! tool well --textfile /nonexistent/a && grep -q "/nonexistent/a: No such file" "$dir/output"; }
 
 for state in well ill blocked down; do check metrics_of_${state}_are_as_promtool_wants_them format_is_good $state; done
 check series_are_the_same_at_each_scrape series_stay_the_same

@@ -278,7 +278,7 @@ bmc_in_cib_is_noticed() {
 	checked 0 --json -c "$tmp/conf" || return 1
 	[[ " $(names)" == *" crash-dump "*" power-key "* ]] || because "finds $(names)"
 }
-habits() {
+host_settings() {
 	local agent=fence_ipmilan https_proxy=http://10.0.0.1:3128
 	export https_proxy
 	cp "$tmp/sbin/fence_good" "$tmp/sbin/fence_ipmilan" && cp "$tmp/sbin/fence_good" "$tmp/sbin/fence_aws" && label_lun && conf "$dev" || return 1
@@ -354,8 +354,8 @@ kdump() {
 # Environment variables for agents come from agents.env, which must be ignored if other users can
 # read it.
 environment() {
-	local said="n1: d (fence_bmc) answers, the node is on"
-	asked 0 bmc 'Status: ON' 0 "$said" n1 || return 1
+	local output="n1: d (fence_bmc) answers, the node is on"
+	asked 0 bmc 'Status: ON' 0 "$output" n1 || return 1
 	mkdir -p "$tmp/etc/qdisk"
 	printf '# for all agents\nhttps_proxy="http://192.0.2.80:3128"\nno good=x\nAWS_REGION=a b' > "$tmp/etc/qdisk/agents.env"
 	# shellcheck disable=SC2016 # expanded inside
@@ -440,7 +440,7 @@ check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
 check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage
 check fence_scsi_without_aptpl_is_a_warning volatile_keys
-check check_reports_host_settings_that_break_fencing habits
+check check_reports_host_settings_that_break_fencing host_settings
 check check_fails_for_fence_method_that_only_powers_on only_turns_on
 check check_reports_missing_agent missing
 check check_reports_non_executable_agent not_executable

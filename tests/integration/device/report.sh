@@ -103,7 +103,7 @@ small() {
 	small=$dev
 	label "$small" san-2 || return 1
 	run "$tool" why --html -c "$small"
-	want_rc 0 && grep -q "$small is smaller than 5 MiB and has no event log" "$tmp/stdout" || because "not said"
+	want_rc 0 && grep -q "$small is smaller than 5 MiB and has no event log" "$tmp/stdout" || because "the message is missing"
 }
 check report_notes_that_small_disk_has_no_event_log small
 
@@ -123,8 +123,8 @@ fits() {
 	sed 's|</body>|<script>const d=document.documentElement;onload=()=>parent.postMessage([innerWidth,d.scrollWidth-d.clientWidth,d.querySelectorAll("svg rect").length].join(" "),"*")</script>&|' \
 		"$tmp/report.html" > "$tmp/page/report.html"
 	cat > "$tmp/page/frames.html" <<- 'END'
-		<!DOCTYPE html><body><p id="said"></p>
-		<script>onmessage=e=>{said.textContent+="["+e.data+"]"}</script>
+		<!DOCTYPE html><body><p id="sizes"></p>
+		<script>onmessage=e=>{sizes.textContent+="["+e.data+"]"}</script>
 		<iframe src="report.html" width="360" height="800" frameborder="0"></iframe>
 		<iframe src="report.html" width="1200" height="800" frameborder="0"></iframe>
 	END
@@ -132,7 +132,7 @@ fits() {
 		--virtual-time-budget=5000 --dump-dom "file://$tmp/page/frames.html" > "$tmp/dom" 2> "$tmp/chromium.err" ||
 		because "chromium: $(tail -n 3 "$tmp/chromium.err")" || return 1
 	for width in 360 1200; do
-		grep -qE "\[$width 0 [1-9][0-9]*\]" "$tmp/dom" || because "at $width: $(grep said "$tmp/dom" | head -2)" || return 1
+		grep -qE "\[$width 0 [1-9][0-9]*\]" "$tmp/dom" || because "at $width: $(grep sizes "$tmp/dom" | head -2)" || return 1
 	done
 }
 if command -v chromium > /dev/null; then

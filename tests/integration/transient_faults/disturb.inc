@@ -285,10 +285,10 @@ clock_jumps() {
 
 # block_ahead_s NODE: print how many seconds the node's last heartbeat is ahead of the host's clock.
 block_ahead_s() {
-	local said
-	said=$(mkqdisk_in "$1" -L -d -d -d -d -d 2>&1 | awk -v n="$1" '/^Status block for node/ { at = $5 }
+	local output
+	output=$(mkqdisk_in "$1" -L -d -d -d -d -d 2>&1 | awk -v n="$1" '/^Status block for node/ { at = $5 }
 		at == n && sub(/.*Last updated on /, "") { print; exit }')
-	echo $(($(date -d "$said" +%s) - $(date +%s)))
+	echo $(($(date -d "$output" +%s) - $(date +%s)))
 }
 
 # Give each node a 4 MB file system for the logs of corosync and qdiskd.

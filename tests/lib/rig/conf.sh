@@ -100,9 +100,9 @@ conf_write_corosync() {
 # deliberate errors that the test has asked for.
 conf_generate() {
 	conf_plain > "$RIG_ST/generate.conf"
-	"$RIG_BUILD/qdiskd" -t -c "$RIG_ST/generate.conf" 2> "$RIG_ST/generate.said" > "$RIG_ST/generated" || :
+	"$RIG_BUILD/qdiskd" -t -c "$RIG_ST/generate.conf" 2> "$RIG_ST/generate.output" > "$RIG_ST/generated" || :
 	[ -s "$RIG_ST/generated" ] ||
-		{ sed 's/^/# /' "$RIG_ST/generate.said" >&2; echo "Bail out! qdiskd -t writes no corosync.conf" >&2; }
+		{ sed 's/^/# /' "$RIG_ST/generate.output" >&2; echo "Bail out! qdiskd -t writes no corosync.conf" >&2; }
 	conf_faults < "$RIG_ST/generated"
 	# All nodes share the CPUs of one machine, and corosync busy-waits while the sync phase
 	# waits for the quorum device. With real-time priority it would starve the other nodes and

@@ -32,7 +32,7 @@
 #define INODE 2u /* inode of the watchdog file; the root directory is 1 */
 #define NAME  "watchdog"
 
-struct dog {
+struct watchdog {
 	int min_s, max_s, timeout_s;
 	bool nowayout;
 	const char *reset;
@@ -40,7 +40,7 @@ struct dog {
 	uint64_t expires_at_ms; /* 0 if the watchdog is disarmed or has already expired */
 };
 
-static struct dog dog = { .min_s = 1, .max_s = 600, .timeout_s = 60 };
+static struct watchdog watchdog = { .min_s = 1, .max_s = 600, .timeout_s = 60 };
 
 static uint64_t now_ms(void)
 {
@@ -64,7 +64,7 @@ __attribute__((format(printf, 1, 2))) static void log_event(const char *format, 
 
 static void timer_restart(void)
 {
-	dog.expires_at_ms = now_ms() + 1000 * (uint64_t)dog.timeout_s;
+	watchdog.expires_at_ms = now_ms() + 1000 * (uint64_t)watchdog.timeout_s;
 }
 
 /* ---- The file ---- */
@@ -102,13 +102,13 @@ static void on_getattr(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 static void on_open(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi)
 {
 	(void)ino;
-	if (dog.open) {
+	if (watchdog.open) {
 		log_event("refused");
 		(void)fuse_reply_err(req, EBUSY);
 		return;
 	}
-	dog.open = dog.armed = true;
-	dog.magic = false;
+	watchdog.open = watchdog.armed = true;
+	watchdog.magic = false;
 	fi->direct_io = 1;
 	timer_restart();
 	log_event("armed");
@@ -119,12 +119,12 @@ static void on_release(fuse_req_t req, fuse_ino_t ino, struct fuse_file_info *fi
 {
 	(void)ino;
 	(void)fi;
-	dog.open = false;
-	if (dog.magic && !dog.nowayout) {
-		dog.armed = false;
-		dog.expires_at_ms = 0;
+	watchdog.open = false;
+	if (watchdog.magic && !watchdog.nowayout) {
+		watchdog.armed = false;
+		watchdog.expires_at_ms = 0;
 	}
-	log_event(dog.armed ? "left armed" : "disarmed");
+	log_event(watchdog.armed ? "left armed" : "disarmed");
 	(void)fuse_reply_err(req, 0);
 }
 
@@ -134,7 +134,7 @@ static void on_write(fuse_req_t req, fuse_ino_t ino, const char *bytes, size_t s
 	(void)ino;
 	(void)offset;
 	(void)fi;
-	dog.magic = memchr(bytes, 'V', size) != NULL;
+	watchdog.magic = memchr(bytes, 'V', size) != NULL;
 	timer_restart();
 	(void)fuse_reply_write(req, size);
 }
@@ -143,9 +143,11 @@ static int timeout_set(int wanted)
 {
 	if (wanted < 1)
 		return EINVAL;
-	dog.timeout_s = wanted < dog.min_s ? dog.min_s : wanted > dog.max_s ? dog.max_s : wanted;
+	watchdog.timeout_s = wanted < watchdog.min_s   ? watchdog.min_s
+			     : wanted > watchdog.max_s ? watchdog.max_s
+						       : wanted;
 	timer_restart();
-	log_event("timeout %d", dog.timeout_s);
+	log_event("timeout %d", watchdog.timeout_s);
 	return 0;
 }
 
@@ -182,7 +184,7 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 	default:
 		error = ENOTTY;
 	}
-	number = dog.timeout_s;
+	number = watchdog.timeout_s;
 	if (error)
 		(void)fuse_reply_err(req, error);
 	else
@@ -194,11 +196,11 @@ static void on_ioctl(fuse_req_t req, fuse_ino_t ino, unsigned int command, void 
 
 static void expiry_check(void)
 {
-	if (dog.expires_at_ms == 0 || now_ms() < dog.expires_at_ms)
+	if (watchdog.expires_at_ms == 0 || now_ms() < watchdog.expires_at_ms)
 		return;
-	dog.expires_at_ms = 0;
+	watchdog.expires_at_ms = 0;
 	log_event("expired");
-	if (dog.reset && system(dog.reset) != 0)
+	if (watchdog.reset && system(watchdog.reset) != 0)
 		log_event("reset failed");
 }
 
@@ -223,13 +225,13 @@ static bool options_parse(int argc, char **argv)
 {
 	for (int i = 2; i < argc; i++) {
 		if (strcmp(argv[i], "--nowayout") == 0)
-			dog.nowayout = true;
+			watchdog.nowayout = true;
 		else if (strcmp(argv[i], "--reset") == 0 && i + 1 < argc)
-			dog.reset = argv[++i];
+			watchdog.reset = argv[++i];
 		else if (strcmp(argv[i], "--min") == 0 && i + 1 < argc)
-			dog.min_s = atoi(argv[++i]);
+			watchdog.min_s = atoi(argv[++i]);
 		else if (strcmp(argv[i], "--max") == 0 && i + 1 < argc)
-			dog.max_s = atoi(argv[++i]);
+			watchdog.max_s = atoi(argv[++i]);
 		else
 			return false;
 	}

@@ -159,10 +159,10 @@ lun_fails() {
 io_hangs() { lun_hangs "$1" r || lun_hangs "$1" w; }
 # lun_reads NODE: succeed if the node can read the LUN. Sets $lun_took to the duration in ms.
 lun_reads() {
-	local said
-	said=$(lun_limited 10 node_exec "$1" "$RIG_BIN/lunprobe" /dev/qlun read 0 4096 5000)
-	said=${said#ok }
-	lun_took=${said%% *}
+	local output
+	output=$(lun_limited 10 node_exec "$1" "$RIG_BIN/lunprobe" /dev/qlun read 0 4096 5000)
+	output=${output#ok }
+	lun_took=${output%% *}
 	[[ $lun_took == [0-9]* ]]
 }
 

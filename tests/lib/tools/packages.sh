@@ -81,7 +81,7 @@ enabled > "$dir/before"
 apt-get --no-install-recommends --assume-no install $missing 2> /dev/null |
 	sed -n 's/^[0-9]* upgraded, \([0-9]* newly installed\),.*/installing: \1/p; /^Need to get/p; /^After this/p'
 # shellcheck disable=SC2086
-apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 install $missing > "$dir/said" 2>&1 ||
-	{ tail -n 20 "$dir/said" >&2; exit 1; }
+apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 install $missing > "$dir/output" 2>&1 ||
+	{ tail -n 20 "$dir/output" >&2; exit 1; }
 [ "${1:-}" != --build ] || exit 0
 enabled | comm -13 "$dir/before" - | xargs -r systemctl --quiet disable

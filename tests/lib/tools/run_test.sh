@@ -25,9 +25,9 @@ counts() {
 		$2
 	PROGRAM
 	chmod 755 "$dir/program"
-	"${RUN:-$here/run}" -j 2 "$dir/program" > "$dir/said" 2>&1 || status=$?
-	[ "$(tail -n 1 "$dir/said")" = "$1" ] && [ $status = $wanted_status ] && return
-	sed 's/^/# /' "$dir/said"
+	"${RUN:-$here/run}" -j 2 "$dir/program" > "$dir/output" 2>&1 || status=$?
+	[ "$(tail -n 1 "$dir/output")" = "$1" ] && [ $status = $wanted_status ] && return
+	sed 's/^/# /' "$dir/output"
 	return 1
 }
 

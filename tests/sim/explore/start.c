@@ -114,7 +114,7 @@ static bool scene(struct xp_run *r, const char *name, uint32_t master)
 		return fault(r, XP_SPLIT, master);
 	if (strcmp(name, "lost") == 0) /* a follower is cut off */
 		return fault(r, XP_SPLIT, other);
-	if (strcmp(name, "rival") == 0) { /* a follower is cut off, then the master dies */
+	if (strcmp(name, "takeover") == 0) { /* a follower is cut off, then the master dies */
 		if (!fault(r, XP_SPLIT, other))
 			return false;
 		run_time(r, 30 * XP_INTERVAL);
@@ -137,7 +137,7 @@ static bool scene(struct xp_run *r, const char *name, uint32_t master)
 }
 
 static const char *const names[XP_STARTS] = { "cold",	"calm",		"split",	"lost",
-					      "hang",	"death",	"bid",		"rival",
+					      "hang",	"death",	"bid",		"takeover",
 					      "outage", "outage-split", "outage-death", NULL };
 
 const char *xp_start_name(uint32_t index)

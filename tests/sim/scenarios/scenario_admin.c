@@ -131,10 +131,10 @@ SCENARIO(master_wins_lets_the_master_alone_cast)
 	sim_power_off(w, &w->node[0], "dies");
 	/* Wait for token + consensus; no vote is delivered before. */
 	sim_stage_pass(w, 35000);
-	EXPECT(w->node[1].co.cast, "the last man does not cast");
+	EXPECT(w->node[1].co.cast, "the sole survivor does not cast");
 	for (uint32_t i = 0; i < 40; i++) {
 		sim_stage_pass(w, 1000);
-		EXPECT(w->node[1].co.reported_quorate, "the last man is not quorate");
+		EXPECT(w->node[1].co.reported_quorate, "the sole survivor is not quorate");
 	}
 }
 
@@ -534,5 +534,5 @@ SCENARIO(lone_node_is_quorate_after_vote_expiry_wait_following_power_failure)
 	sim_stage_pass(w, 2000 + (qd_vote_expiry_wait_ms(&w->node[2].d.params) + 1000) * 1000 /
 					  w->setup.timings.interval_ms);
 	EXPECT(sim_master(w) == &w->node[2], "it does not rule after vote_expiry_wait");
-	EXPECT(w->node[2].co.reported_quorate, "the last man is not quorate");
+	EXPECT(w->node[2].co.reported_quorate, "the sole survivor is not quorate");
 }

@@ -175,8 +175,8 @@ SCENARIO(survivors_stay_quorate_down_to_the_last_node)
 		sim_power_off(w, &w->node[i], "dies");
 		sim_stage_pass(w, 60000);
 	}
-	EXPECT(sim_master(w) == &w->node[3], "the last man is not master");
-	EXPECT(w->node[3].co.reported_view == 8, "the last man does not know that he is");
+	EXPECT(sim_master(w) == &w->node[3], "the sole survivor is not master");
+	EXPECT(w->node[3].co.reported_view == 8, "the sole survivor's view contains other nodes");
 }
 
 SCENARIO(master_is_replaced_when_its_disk_hangs)

@@ -36,7 +36,7 @@ SCENARIO(checker_reports_cast_after_withdraw_timeout)
 	sim_stage_pass(w, 50);
 	node_2_casts(w, w->node[1].co.ring);
 	sim_stage_pass(w, 100);
-	reported(w, "withdraw_timeout", "casts 1");
+	reported(w, "withdraw_timeout", "casts the vote");
 }
 
 /* The daemon exists but does nothing, so its vote expires after device_timeout. */

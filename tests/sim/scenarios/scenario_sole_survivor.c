@@ -70,7 +70,7 @@ SCENARIO(sole_survivor_keeps_quorum_when_a_node_joins_its_membership)
 	hangs(w, &w->node[0], 30);
 	sim_stage_pass(w, 5 * SECOND);
 	sim_boot(w, &w->node[1]);
-	EXPECT(stays_quorate(w, 0, 60) == 60, "it costs the last man his quorum");
+	EXPECT(stays_quorate(w, 0, 60) == 60, "the sole survivor loses quorum");
 	EXPECT(sim_goal_settled(w), "they do not come together");
 }
 

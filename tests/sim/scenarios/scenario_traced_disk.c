@@ -5,7 +5,7 @@
 
 static void hang(struct sim_world *w, struct sim_node *n, uint64_t cycles)
 {
-	sim_trace_add(w, n->id, "its LUN hangs for %llu intervals", cycles, 0, 0);
+	sim_trace_add(w, n->id, "its quorum disk hangs for %llu intervals", cycles, 0, 0);
 	n->hang_until = w->now + sim_cycles(w, cycles);
 }
 
@@ -54,11 +54,13 @@ TRACED_SCENARIO(disk_returns_for_one_node_first)
 /* Each read and each write of node 2 takes longer than an interval. */
 static void slow_for(struct sim_world *w, uint64_t cycles)
 {
-	sim_trace_add(w, 2, "its LUN takes 240 ms for each read and each write, for %llu intervals",
-		      cycles, 0, 0);
+	sim_trace_add(
+		w, 2,
+		"its quorum disk takes 240 ms for each read and each write, for %llu intervals",
+		cycles, 0, 0);
 	w->node[1].latency = 240000;
 	sim_stage_pass(w, 1000 * cycles);
-	sim_trace_add(w, 2, "its LUN is as quick as before", 0, 0, 0);
+	sim_trace_add(w, 2, "its quorum disk is as fast as before", 0, 0, 0);
 	w->node[1].latency = 900;
 }
 
@@ -77,7 +79,7 @@ TRACED_SCENARIO(slot_unreadable)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	w->storage.unreadable_since[2] = w->now;
-	sim_trace_add(w, 0, "slot 2 cannot be read by anybody, for 20 intervals", 0, 0, 0);
+	sim_trace_add(w, 0, "no node can read slot 2, for 20 intervals", 0, 0, 0);
 	sim_stage_pass(w, 20000);
 	EXPECT(sim_all_quorate(w, 7), "it costs quorum");
 	w->storage.unreadable_since[2] = 0;

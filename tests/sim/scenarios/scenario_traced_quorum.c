@@ -67,7 +67,7 @@ TRACED_SCENARIO(sole_survivor)
 		sim_power_off(w, &w->node[i], "dies");
 		sim_stage_pass(w, 50000);
 	}
-	EXPECT(sim_master(w) == &w->node[3], "the last man is not master");
+	EXPECT(sim_master(w) == &w->node[3], "the sole survivor is not master");
 }
 
 TRACED_SCENARIO(membership_change_during_an_election)
@@ -151,7 +151,7 @@ SCENARIO(cold_start_with_stale_blocks)
 	sim_traced_empty(w, sim_traced_setup(3));
 	sim_trace_add(
 		w, 0,
-		"the power is back; on the LUN stand node 1 running, node 2 master, node 3 running",
+		"the power is back; the slots show node 1 running, node 2 master, node 3 running",
 		0, 0, 0);
 	leave_block(w, 1, QD_STATE_RUN, 0, 0);
 	leave_block(w, 2, QD_STATE_MASTER, 0, 0);
@@ -169,7 +169,7 @@ SCENARIO(cold_start_with_stale_blocks)
 TRACED_SCENARIO(voting_mark_waited_for)
 {
 	sim_traced_empty(w, sim_traced_setup(2));
-	sim_trace_add(w, 0, "on the LUN stands node 2, voting, in a view of {2} alone", 0, 0, 0);
+	sim_trace_add(w, 0, "the slot of node 2 has a voting mark for the view {2}", 0, 0, 0);
 	leave_block(w, 2, QD_STATE_MASTER, QD_EXT_VOTING, 2);
 	sim_traced_boot(w, 1);
 	EXPECT(sim_stage_until(w, 120, sim_stage_has_master), "node 1 waits for ever");
@@ -181,7 +181,7 @@ TRACED_SCENARIO(voting_mark_waited_for)
 TRACED_SCENARIO(two_masters)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
-	sim_trace_add(w, 2, "takes itself for master, by hand: no rule leads there", 0, 0, 0);
+	sim_trace_add(w, 2, "is forced into the master role by the scenario", 0, 0, 0);
 	w->node[1].d.engine.state.role = QD_STATE_MASTER;
 	EXPECT(sim_stage_until(w, 1, sim_stage_settled) ||
 		       sim_stage_until(w, 30, sim_stage_settled),

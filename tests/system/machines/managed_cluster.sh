@@ -79,7 +79,7 @@ status_socket() {
 s = socket.socket(socket.AF_UNIX)
 s.connect("/run/corosync-qdevice/corosync-qdevice.sock")
 s.sendall(b"status verbose\n")
-print(s.makefile().read())' > "$M/said" && sed 's/^/#     /' "$M/said" && grep -q '^Model: *qdisk$' "$M/said" && grep -q '^State: *Connected$' "$M/said"
+print(s.makefile().read())' > "$M/output" && sed 's/^/#     /' "$M/output" && grep -q '^Model: *qdisk$' "$M/output" && grep -q '^State: *Connected$' "$M/output"
 }
 check qdevice_status_socket_answers_proxmox_query status_socket
 service "Creating fence devices with pcs" "Creating a service with pcs"

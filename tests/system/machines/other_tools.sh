@@ -16,13 +16,13 @@ cd "$(dirname "$0")/../../.." || exit 99
 . tests/system/machines/power.inc
 machines_or_skip ansible pcs crmsh openssh-server sudo ansible-core python3-apt corosync-qdevice corosync-qnetd
 
-# typed NODE COMMANDS: run the commands until one fails, and show their output. It is kept for "said".
+# typed NODE COMMANDS: run the commands until one fails, and show their output. It is kept for "output_has".
 typed() {
 	diag "n$1# ${2//$'\n'/;}"
-	machine "$1" timeout 600 sh -ec "$2" < /dev/null 2>&1 | tee "$M/said" | sed '/^$/d; s/^/#     /'
+	machine "$1" timeout 600 sh -ec "$2" < /dev/null 2>&1 | tee "$M/output" | sed '/^$/d; s/^/#     /'
 }
 on_both() { typed 1 "$1" && typed 2 "$1"; }
-said() { grep -qE "$1" "$M/said"; }
+output_has() { grep -qE "$1" "$M/output"; }
 unit_is() { [ "$(machine "$1" systemctl is-active "$2")" = "$3" ]; }
 main_pids() { machine 1 systemctl show -P MainPID "$1" && machine 2 systemctl show -P MainPID "$1"; }
 
@@ -54,7 +54,7 @@ machines_prepare() {
 
 # device_is NODE MODEL STATE: the real corosync-qdevice-tool reports this.
 device_is() {
-	machine "$1" corosync-qdevice-tool -sv > "$M/said" 2>&1 && said "^Model:\s*$2$" && said "^State:\s*$3$"
+	machine "$1" corosync-qdevice-tool -sv > "$M/output" 2>&1 && output_has "^Model:\s*$2$" && output_has "^State:\s*$3$"
 }
 
 # inventory_install SECTION: give n1 the inventory from this section of qdisk-setup(7).
@@ -67,7 +67,7 @@ inventory_install() {
 playbook_changes() {
 	typed 1 'ANSIBLE_PIPELINING=1 ansible-playbook -i /root/inventory.yml /usr/share/qdisk/ansible/qdisk.yml \
 		-e vault_code=7KQ2M-X9D4T-HB6RW-3NFZ8-5GCVA-Y1PJE -e vault_bmc_password=secret' &&
-		said "^n1 .* changed=$1 " && said "^n2 .* changed=$2 "
+		output_has "^n1 .* changed=$1 " && output_has "^n2 .* changed=$2 "
 }
 playbook_changes_nothing() {
 	local before
@@ -92,7 +92,7 @@ installation_leaves_qdevice_alone() {
 		await device_is 2 Net Connected && unit_is 2 qdiskd inactive && await nodes 2
 }
 
-pcs_shows_the_disk() { await device_is 2 qdisk Connected && typed 2 'pcs quorum device status' && said '^State: *Connected'; }
+pcs_shows_the_disk() { await device_is 2 qdisk Connected && typed 2 'pcs quorum device status' && output_has '^State: *Connected'; }
 
 daemon_follows_corosync() {
 	typed 2 'systemctl stop corosync' && unit_is 2 qdiskd inactive && device_is 2 qdisk Disconnected &&
@@ -147,7 +147,7 @@ enabled_node_returns() {
 
 metrics_are_written() {
 	typed 1 'install -d -o daemon /var/lib/prometheus/node-exporter; systemctl start qdisk-metrics
-		runuser -u daemon grep ^ha_cluster_qdisk_up /var/lib/prometheus/node-exporter/qdisk.prom' && said ' 1$'
+		runuser -u daemon grep ^ha_cluster_qdisk_up /var/lib/prometheus/node-exporter/qdisk.prom' && output_has ' 1$'
 }
 
 # unfence_configure NODE AGENT: give the unit on n1 a file in which only this node has <unfence>.
@@ -169,7 +169,7 @@ unfence_unit_works() {
 		unfence_configure 1 fence_scsi && typed 1 'systemctl start --no-block qdisk-unfence' &&
 		await unfence_waits && unit_is 1 qdisk-unfence activating &&
 		typed 1 'touch /run/qdiskd/unfenced; rm /etc/default/qdiskd' && await unit_is 1 qdisk-unfence inactive &&
-		typed 1 'journalctl -o cat -t qdisk-fence-helper' && ! said 'not known'
+		typed 1 'journalctl -o cat -t qdisk-fence-helper' && ! output_has 'not known'
 }
 
 # The disk fails by shrinking to nothing. The daemons are paused so that the copy has their last writes.

@@ -78,7 +78,7 @@ tiny_make() {
 	install -m 755 tests/system/vm/guest-init "$root/sbin/init"
 	install -m 755 tests/lib/rig/no-sysrq.sh "$root/bin"
 	cp tests/system/vm/cluster.conf "$root/etc/cluster/"
-	"$build/qdiskd" -t -c tests/system/vm/cluster.conf > "$vm/corosync.conf" 2> "$vm/corosync.said" || :
+	"$build/qdiskd" -t -c tests/system/vm/cluster.conf > "$vm/corosync.conf" 2> "$vm/corosync.output" || :
 	sed -e 's/transport: .*/transport: udpu/' -e 's/ring0_addr: n\([0-9]\)/ring0_addr: 127.0.0.\1/' \
 		-e '/^logging {/,/^}/d' "$vm/corosync.conf" > "$root/etc/corosync/corosync.conf"
 	printf 'logging {\n\tto_syslog: no\n\tto_logfile: yes\n\tlogfile: /var/log/corosync.log\n}\n' \

@@ -56,7 +56,7 @@ lun_on() {
 	faultlun=$!
 	await test -s "$M/lun.loops" && M_LUN=$(cat "$M/lun.loops") && lun_do maxhang 600
 }
-lun_do() { "$BUILD/tests/rig/faultlun" ctl "$M/lun.sock" "$@" > "$M/lun.said"; }
+lun_do() { "$BUILD/tests/rig/faultlun" ctl "$M/lun.sock" "$@" > "$M/lun.output"; }
 portal() { tgtadm --lld iscsi --mode portal --op "$1" --param "portal=$2"; }	# new|delete ADDRESS:PORT
 # Open the real portals last. Until tgtd has a target, it accepts each connection and closes it at
 # once, and open-iscsi may then never recover that session ("can't bind conn").
@@ -234,7 +234,7 @@ export TGT_IPC_SOCKET
 ) &
 switch=$! qemu='' socat='' tgtd='' faultlun=''
 trap end EXIT
-quietly() { "$@" >> "$vm/said" 2>&1; }
+quietly() { "$@" >> "$vm/output" 2>&1; }
 # Each scenario depends on the previous ones, so none is run after a failure.
 scene() {	# NAME COMMAND...
 	local began=$SECONDS

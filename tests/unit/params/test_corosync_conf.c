@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the conversion from cluster.conf to corosync.conf. For each input NAME.xml in
- * tests/unit/data/corosync_conf/, NAME.conf is the expected output and NAME.said lists the expected remarks.
+ * tests/unit/data/corosync_conf/, NAME.conf is the expected output and NAME.remarks lists the expected remarks.
  *
  * Run this program with --write to regenerate those files. Review the changes before you commit.
  *
@@ -83,7 +83,7 @@ static void assert_converted(const char *name)
 {
 	golden_convert(name);
 	assert_golden(name, ".conf", conf.text);
-	assert_golden(name, ".said", remarks_text());
+	assert_golden(name, ".remarks", remarks_text());
 	assert_int_equal(conf.length, strlen(conf.text));
 }
 
@@ -201,7 +201,7 @@ static int golden_write(void)
 {
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		FILE *text = golden_open(names[i], ".conf", "w"),
-		     *remarks = golden_open(names[i], ".said", "w");
+		     *remarks = golden_open(names[i], ".remarks", "w");
 
 		golden_convert(names[i]);
 		if (!text || !remarks || fputs(conf.text, text) < 0 ||

@@ -122,7 +122,7 @@ TEST(dead_master_is_replaced_as_soon_as_corosync_has_dropped_it, follower)
 /* ---- The voting mark ---- */
 
 /* Node 3 is in another partition and votes there. */
-static void rival_votes(void)
+static void other_partition_votes(void)
 {
 	set_membership(2, 3);
 	peer_ring(3, 3, 4);
@@ -133,7 +133,7 @@ static void rival_votes(void)
 
 TEST(bid_is_held_by_voting_mark_whose_view_excludes_bidder, first_of_3)
 {
-	rival_votes();
+	other_partition_votes();
 	run_until_bid();
 	cycles(20 * MASTER_WAIT);
 	assert_int_equal(m.s.role, QD_STATE_RUN);
@@ -141,21 +141,23 @@ TEST(bid_is_held_by_voting_mark_whose_view_excludes_bidder, first_of_3)
 	assert_true(written()->ext.flags & QD_EXT_HELD_BACK);
 }
 
-CASE(held_bid_is_logged_once, first_of_3, rival_votes(), cycles(UPGRADE_WAIT + 5 * MASTER_WAIT),
-     is(m.logged[QD_LOGMSG_BID_HELD], 1), is(m.logmsg[QD_LOGMSG_BID_HELD].node, 3))
-CASE(bid_is_held_by_voting_mark_that_appears_later, first_of_3, rival_votes(),
+CASE(held_bid_is_logged_once, first_of_3, other_partition_votes(),
+     cycles(UPGRADE_WAIT + 5 * MASTER_WAIT), is(m.logged[QD_LOGMSG_BID_HELD], 1),
+     is(m.logmsg[QD_LOGMSG_BID_HELD].node, 3))
+CASE(bid_is_held_by_voting_mark_that_appears_later, first_of_3, other_partition_votes(),
      peer(3)->ext.flags = 0, run_until_bid(), peer_votes(3, 4), cycles(5 * MASTER_WAIT),
      is(m.s.role, QD_STATE_RUN), is(m.logged[QD_LOGMSG_BID_HELD], 1))
-CASE(bid_is_not_held_by_voting_mark_whose_view_includes_bidder, first_of_3, rival_votes(),
+CASE(bid_is_not_held_by_voting_mark_whose_view_includes_bidder, first_of_3, other_partition_votes(),
      peer_votes(3, 5), run_until_bid(), cycles(MASTER_WAIT), is(m.s.role, QD_STATE_MASTER))
-CASE(held_bid_wins_when_voting_mark_is_cleared, first_of_3, rival_votes(), run_until_bid(),
-     cycles(3 * MASTER_WAIT), peer(3)->ext.flags = 0, cycle(), is(m.s.role, QD_STATE_MASTER))
+CASE(held_bid_wins_when_voting_mark_is_cleared, first_of_3, other_partition_votes(),
+     run_until_bid(), cycles(3 * MASTER_WAIT), peer(3)->ext.flags = 0, cycle(),
+     is(m.s.role, QD_STATE_MASTER))
 
 TEST(voting_mark_of_timed_out_peer_holds_bid_for_vote_expiry_wait, first_of_3)
 {
 	uint64_t heartbeat_ms;
 
-	rival_votes();
+	other_partition_votes();
 	run_until_bid();
 	heartbeat_ms = m.tick_ms;
 	m.heartbeating &= ~qd_bit(3);
@@ -179,7 +181,7 @@ TEST(voting_mark_counts_again_if_fenced_peer_keeps_writing, first_of_3)
 {
 	struct qd_block live;
 
-	rival_votes();
+	other_partition_votes();
 	cycles(TKO_UP + 2);
 	live = *peer(3);
 	evict_as_fenced(3, 2);

@@ -22,8 +22,8 @@ tool() {
 	err=$(cat "$RIG_ST/tool.err")
 }
 
-# said CODE OUT ERR: succeed if the last call of "tool" had exactly this exit status and output.
-said() {
+# result_is CODE OUT ERR: succeed if the last call of "tool" had exactly this exit status and output.
+result_is() {
 	[ "$code" = "$1" ] && [ "$out" = "$2" ] && [ "$err" = "$3" ] && return 0
 	diag "exit $code, out '$out', err '$err'; wanted exit $1, out '$2', err '$3'"
 	return 1

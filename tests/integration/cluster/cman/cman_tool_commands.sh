@@ -13,25 +13,25 @@ nothing_works_without_corosync() {
 	for words in version wait "wait -q -t 5" leave "kill -n n1" "votes -v 1" "expected -e 2" debug; do
 		# shellcheck disable=SC2086	# a list of words
 		tool 1 $words
-		said 1 "" "$not_running"
+		result_is 1 "" "$not_running"
 	done
 }
 services_command_names_its_replacements() {
 	tool 1 services
-	said 1 "" "cman_tool: the services operation is not supported; use corosync-cpgtool to list groups and systemctl to list services"
+	result_is 1 "" "cman_tool: the services operation is not supported; use corosync-cpgtool to list groups and systemctl to list services"
 }
 
 wait_for_quorum_gives_up_in_time() {
 	local since
 	corosync_start 1
 	tool 1 wait -t 1 # without -q, a running node is enough
-	said 0 "" ""
+	result_is 0 "" ""
 	since=$(rig_now)
 	tool 1 -t 2 -q wait
-	said 2 "" "Timed-out waiting for cluster"
+	result_is 2 "" "Timed-out waiting for cluster"
 	[ "$(ms_between "$since" "$(rig_now)")" -ge 2000 ]
 	tool 1 wait -q -t 0
-	said 2 "" "Timed-out waiting for cluster"
+	result_is 2 "" "Timed-out waiting for cluster"
 }
 wait_for_quorum_ends_with_quorum() {
 	tool 1 wait -q -t 30 &
@@ -39,7 +39,7 @@ wait_for_quorum_ends_with_quorum() {
 	qdiskd_start 1 2
 	wait $!
 	tool 1 -q wait
-	said 0 "" ""
+	result_is 0 "" ""
 	cluster_restore
 }
 wait_ends_when_corosync_dies() {
@@ -54,14 +54,14 @@ wait_ends_when_corosync_dies() {
 
 version_shows_protocol_and_configuration() {
 	tool 1 version
-	said 0 "6.2.0 config 7" ""
+	result_is 0 "6.2.0 config 7" ""
 }
 version_reload_reaches_corosync_everywhere_and_qdiskd_here() {
 	local n before
 	before=$(log_count 1 "configuration reloaded")
 	for n in 1 2; do sed -i 's/config_version: 7/config_version: 8/' "$RIG_ST/n$n/corosync.conf"; done
 	tool 1 version -r -S
-	said 0 "" ""
+	result_is 0 "" ""
 	for n in 1 2; do await 5 tool_shows $n "6.2.0 config 8" version; done
 	await 5 log_grown 1 "configuration reloaded" "$before"
 	agree 1 2
@@ -69,33 +69,33 @@ version_reload_reaches_corosync_everywhere_and_qdiskd_here() {
 
 votes_are_set_by_name_and_here() {
 	tool 1 votes -v 2 -n n2
-	said 0 "" ""
+	result_is 0 "" ""
 	await 5 tool_shows 1 "1 1 
 2 2 " nodes -F id,votes -n n1 -n n2
 	tool 2 votes -v 1
-	said 0 "" ""
+	result_is 0 "" ""
 	await 5 tool_shows 1 "2 1 " nodes -F id,votes -n n2
 }
 invalid_vote_changes_are_rejected() {
 	tool 1 votes
-	said 1 "" "cman_tool: can't set votes: Invalid argument"
+	result_is 1 "" "cman_tool: can't set votes: Invalid argument"
 	tool 1 votes -v 2 -n nobody
-	said 1 "" "cman_tool: can't set votes: No such file or directory"
+	result_is 1 "" "cman_tool: can't set votes: No such file or directory"
 }
 expected_votes_are_set_and_refused() {
 	tool 1 expected
-	said 1 "" "cman_tool: can't set expected votes: Invalid argument"
+	result_is 1 "" "cman_tool: can't set expected votes: Invalid argument"
 	tool 1 expected -e 1 # fewer than the votes present
-	said 1 "" "cman_tool: can't set expected votes: Invalid argument"
+	result_is 1 "" "cman_tool: can't set expected votes: Invalid argument"
 	tool 1 expected -e 5
-	said 0 "" ""
+	result_is 0 "" ""
 	await 5 tool_shows 2 "5 " nodes -F exp -n n2
 	tool 1 expected -e 4
 	await 5 tool_shows 2 "4 " nodes -F exp -n n2
 }
 debug_switches_corosyncs_log() {
 	tool 1 debug -d
-	said 0 "" ""
+	result_is 0 "" ""
 	cmap_is 1 logging.debug on
 	tool 1 debug -d0
 	cmap_is 1 logging.debug off
@@ -107,18 +107,18 @@ debug_switches_corosyncs_log() {
 
 kill_of_unknown_node_warns_and_exits_0() {
 	tool 1 kill -n nobody
-	said 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
+	result_is 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
 }
 kill_ends_the_victims_corosync() {
 	cluster_restore
 	tool 1 kill -n nobody -n n2
-	said 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
+	result_is 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
 	await 10 service_ended corosync 2
 	grep -q "Killed by node 1 : we were killed by cman_tool or other application" "$RIG_ST/n2/corosync.log"
 	tool 1 kill -n n2
 	await $((RIG_MEMBERSHIP_S)) tool_shows 1 "X " nodes -F type -n n2
 	tool 1 kill -n n2
-	said 0 "" "cman_tool: kill node failed: Invalid argument"
+	result_is 0 "" "cman_tool: kill node failed: Invalid argument"
 	cluster_restore
 }
 
@@ -141,7 +141,7 @@ leave_fails_while_a_client_vetoes_it() {
 	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: Error leaving cluster: Device or resource busy" ]
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	tool 2 leave force -w # a program cannot veto a forced leave
-	said 0 "" ""
+	result_is 0 "" ""
 	node_has_left 2
 	await 10 block_state 2 None
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
@@ -151,7 +151,7 @@ leave_also_stops_qdiskd() {
 	cluster_restore
 	since=$(rig_now)
 	tool 2 -t 60 -w leave
-	said 0 "" ""
+	result_is 0 "" ""
 	node_has_left 2
 	[ "$(service_status qdiskd 2)" = 0 ]
 	[ "$(service_status corosync 2)" = 0 ]
@@ -159,12 +159,12 @@ leave_also_stops_qdiskd() {
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
 	unharmed 1 "$since"
 	tool 2 status
-	said 1 "" "$not_running"
+	result_is 1 "" "$not_running"
 }
 leave_remove_warns_that_expected_votes_are_unchanged() {
 	cluster_restore
 	tool 2 leave remove -w
-	said 0 "" "cman_tool: remove does not lower the expected votes with corosync 3; \
+	result_is 0 "" "cman_tool: remove does not lower the expected votes with corosync 3; \
 delete this node from the other nodes' configuration"
 	node_has_left 2
 	cluster_restore

@@ -70,7 +70,7 @@ cluster_is_up_by_join_alone() {
 	grep -qx "Quorum device votes: $CONF_votes" <<< "$out"
 	grep -qx "Total votes: $((RIG_N + CONF_votes))" <<< "$out"
 	tool "$n" nodes -n myQDisk -F id,type,votes,name
-	said 0 "0 M $CONF_votes myQDisk " ""
+	result_is 0 "0 M $CONF_votes myQDisk " ""
 }
 # The gateway is the only heuristic, so the node's score is insufficient without it.
 node_without_its_gateway_reboots() {

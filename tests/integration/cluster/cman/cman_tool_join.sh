@@ -33,20 +33,20 @@ join_without_a_valid_configuration_changes_nothing() {
 }
 join_of_a_node_that_is_not_configured_is_refused() {
 	tool 1 join -n nobody
-	said 1 "" "Overridden node name is not in CCS
+	result_is 1 "" "Overridden node name is not in CCS
 cman_tool: Not joining, configuration is not valid"
 	node_exec 1 hostname elsewhere
 	node_exec 1 sed -i 's/ n1$/ other/' /etc/hosts
 	tool 1 join
-	said 1 "" "Cannot find node name in cluster.conf
+	result_is 1 "" "Cannot find node name in cluster.conf
 cman_tool: Not joining, configuration is not valid"
 	node_exec 1 hostname n1
 	tool 1 join
-	said 1 "" "Can't determine address family of nodename
+	result_is 1 "" "Can't determine address family of nodename
 cman_tool: Not joining, configuration is not valid"
 	node_exec 1 sed -i 's/ other$/ n1/; 1i127.0.1.1 n1' /etc/hosts
 	tool 1 join
-	said 1 "" "Node name resolves to localhost, please check /etc/hosts and assign this node a network IP address
+	result_is 1 "" "Node name resolves to localhost, please check /etc/hosts and assign this node a network IP address
 cman_tool: Not joining, configuration is not valid"
 	node_exec 1 sed -i 1d /etc/hosts
 	refute runs 1 corosync
@@ -72,14 +72,14 @@ join_as_the_service_script_does() {
 		tool $n status
 		[ "$code" = 0 ]
 		tool $n -t 20 -q wait
-		said 0 "" ""
+		result_is 0 "" ""
 	done
 	await "$RIG_MASTER_S" tool_has 1 "Quorum device votes: 1"
 	tool 1 status
 	grep -qx "Cluster Id: 4711" <<< "$out"
 	cmap_is 1 libcman.shutdown_timeout 700
 	tool 1 nodes -F id,type,votes,name
-	said 0 "0 M 1 $CONF_label 
+	result_is 0 "0 M 1 $CONF_label 
 1 M 1 n1 
 2 M 1 n2 " ""
 	await "$RIG_MASTER_S" agree 1 2
@@ -88,11 +88,11 @@ tool_has() { tool "$1" status && grep -qxF "$2" <<< "$out"; }
 
 join_of_an_active_node_is_refused() {
 	tool 1 join
-	said 1 "" "cman_tool: Node is already active"
+	result_is 1 "" "cman_tool: Node is already active"
 }
 join_keeps_the_administrators_file() {
 	tool 2 leave -w
-	said 0 "" ""
+	result_is 0 "" ""
 	node_exec 2 sed -i '1s/.*/# mine/' /etc/corosync/corosync.conf
 	node_exec 2 chmod 640 /etc/corosync/corosync.conf
 	# shellcheck disable=SC2086	# a list of words
@@ -129,7 +129,7 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 	local n since
 	since=$(rig_now)
 	tool 1 version -r
-	said 1 "" "cman_tool: Not reloading, config version older or equal the running config"
+	result_is 1 "" "cman_tool: Not reloading, config version older or equal the running config"
 	for n in 1 2; do
 		edit $n 's/config_version="1"/config_version="2"/; s/<quorumd /<quorumd reboot="0" /; s/4711/4712/'
 	done
@@ -141,7 +141,7 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 		tool $n version -r
 		[ "$code" = 0 ]
 		tool $n version
-		said 0 "6.2.0 config 2" ""
+		result_is 0 "6.2.0 config 2" ""
 		cmap_is $n libcman.cluster_id 4712
 		await 5 node_logged $n "configuration reloaded"
 	done
@@ -154,7 +154,7 @@ leave_of_all_leaves_nothing() {
 	local n
 	for n in 1 2; do
 		tool $n -t 60 -w leave
-		said 0 "" ""
+		result_is 0 "" ""
 		refute runs $n corosync
 		refute runs $n qdiskd
 	done
@@ -164,19 +164,19 @@ leave_of_all_leaves_nothing() {
 
 # A caller such as ssh or $(...) waits for end-of-file, so the daemons must not keep its pipe open.
 join_does_not_keep_output_pipe_of_caller_open() {
-	node_exec 1 "$RIG_BUILD/cman_tool" join -P 2>&1 | timeout 60 cat > "$RIG_ST/said"
+	node_exec 1 "$RIG_BUILD/cman_tool" join -P 2>&1 | timeout 60 cat > "$RIG_ST/output"
 	[ "${PIPESTATUS[1]}" = 0 ]
 	tool 1 leave -w
-	said 0 "" ""
+	result_is 0 "" ""
 }
 join_runs_no_program_from_current_directory() {
 	# shellcheck disable=SC2016	# for the shell in the node
 	node_exec 1 sh -c 'mkdir /run/here && printf "#!/bin/sh\n: >/run/planted\n" > /run/here/corosync &&
 		chmod 755 /run/here/corosync'
-	node_exec 1 env -u PATH -C /run/here "$RIG_BUILD/cman_tool" join -P > "$RIG_ST/said" 2>&1 || :
+	node_exec 1 env -u PATH -C /run/here "$RIG_BUILD/cman_tool" join -P > "$RIG_ST/output" 2>&1 || :
 	refute is_file 1 /run/planted
 	tool 1 leave -w
-	said 0 "" ""
+	result_is 0 "" ""
 }
 
 # If systemd is the init system, cman_tool must start and stop the daemons through it.
@@ -197,7 +197,7 @@ join_and_leave_use_systemd_if_it_is_running() {
 	tool 1 $join
 	[ "$code" = 0 ]
 	tool 1 leave -w
-	said 0 "" ""
+	result_is 0 "" ""
 	[ "$(node_exec 1 cat /run/systemctl.log | tr '\n' ,)" = "start corosync,start qdiskd,stop qdiskd," ]
 	refute runs 1 qdiskd
 	node_exec 1 rm -r /run/systemd/system
@@ -209,7 +209,7 @@ join_reports_that_qdiskd_failed_to_start() {
 	[ "$code" = 1 ]
 	[[ $err == *"qdiskd: "*nowhere*"cman_tool: cannot start qdiskd: see the messages above, or its log" ]]
 	tool 1 leave -w
-	said 0 "" ""
+	result_is 0 "" ""
 }
 
 # With a quorum disk, the node ID is also the slot number and therefore limited. Without one, it is
@@ -231,13 +231,13 @@ ids_beyond_64_join_without_a_quorum_disk() {
 	done
 	for n in 1 2; do
 		tool $n -t 30 -q wait
-		said 0 "" ""
+		result_is 0 "" ""
 	done
 	tool 1 nodes -F id,type,name,addr
-	said 0 "100 M n1 $RIG_NET.1 
+	result_is 0 "100 M n1 $RIG_NET.1 
 4096 M n2 $RIG_NET.2 " ""
 	tool 1 votes -v 2 -n n2
-	said 0 "" ""
+	result_is 0 "" ""
 	await 5 tool_shows 2 "4096 2 " nodes -n n2 -F id,votes
 	since=$(rig_now)
 	node_exec 1 "$RIG_BUILD/fence_node" n2

@@ -25,7 +25,7 @@ reload() {
 	local n
 	for n; do
 		tool "$n" version -r
-		said 0 "" "" || return 1
+		result_is 0 "" "" || return 1
 	done
 }
 node_logged() { node_exec "$1" grep -qF "$2" /var/log/cluster/qdiskd.log; }
@@ -41,7 +41,7 @@ two_nodes_join_without_a_quorum_disk() {
 	for n in 1 2; do tool $n join -P; done
 	for n in 1 2; do
 		tool $n -t 20 -q wait
-		said 0 "" ""
+		result_is 0 "" ""
 	done
 	tool 1 status
 	grep -q "^Flags: 2node $" <<< "$out"
@@ -73,9 +73,9 @@ node_with_the_old_version_comes_back() {
 	[ "$code" = 0 ]
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
 	tool 1 version
-	said 0 "6.2.0 config 3" ""
+	result_is 0 "6.2.0 config 3" ""
 	tool 2 version
-	said 0 "6.2.0 config 2" ""
+	result_is 0 "6.2.0 config 2" ""
 	unharmed 1 "$since"
 }
 # Other tools store the configuration version in totem.config_version, which corosync
@@ -192,7 +192,7 @@ node_is_removed_without_downtime() {
 	CONF_votes=1
 	await $RIG_MASTER_S agree 1 2
 	tool 1 nodes -F id,type,votes,name -n rig -n n1 -n n2 -n n3
-	said 0 "0 M 1 rig 
+	result_is 0 "0 M 1 rig 
 1 M 1 n1 
 2 M 1 n2 " ""
 	status_is 1 '[.nodes[].id] | join(" ")' "1 2"

@@ -42,16 +42,16 @@ nodes_are() {
 	node_exec 1 sh -c 'rm -f /run/told /run/processes'
 }
 
-# fence_node OPTION...: run fence_node on n1. Set $code to its exit status and $said to its stderr.
+# fence_node OPTION...: run fence_node on n1. Set $code to its exit status and $output to its stderr.
 # Fails if it prints anything on stdout.
 fence_node() {
 	code=0
-	said=$(node_exec 1 env COROSYNC_CLUSTER_CONFIG_FILE="$RIG_ST/fence.conf" timeout 30 \
+	output=$(node_exec 1 env COROSYNC_CLUSTER_CONFIG_FILE="$RIG_ST/fence.conf" timeout 30 \
 		"$RIG_BUILD/fence_node" "$@" 2>&1 > "$RIG_ST/fence_node.stdout") || code=$?
 	[ ! -s "$RIG_ST/fence_node.stdout" ]
 }
-output_is() { [ "$said" = "$1" ] || { diag "said: $said"; return 1; }; }
-output_has() { [[ "$said" == *"$1"* ]] || { diag "said: $said"; return 1; }; }
+output_is() { [ "$output" = "$1" ] || { diag "output: $output"; return 1; }; }
+output_has() { [[ "$output" == *"$1"* ]] || { diag "output: $output"; return 1; }; }
 told() { node_exec 1 cat /run/told; }
 method() { echo "<method name='$1'>${*:2}</method>"; }
 
@@ -156,7 +156,7 @@ passwords_are_masked_everywhere() {
 	[ $code = 1 ]
 	output_has "agent args: do=*** nodename=n2 agent=fence_told passwd=*** login=root"
 	output_has "output: cannot log in as root with ***"
-	[[ "$said" != *s3cret* ]]
+	[[ "$output" != *s3cret* ]]
 	[ "$(node_exec 1 grep -c s3cret /run/processes)" = 0 ]
 }
 
@@ -167,7 +167,7 @@ fence_node_works_with_debian_agents() {
 		<unfence><device name='dummy' action='on'/></unfence>"
 	node_exec 1 sh -c 'printf on > /run/dummy/n2'
 	fence_node -v n2
-	diag "$said"
+	diag "$output"
 	[ $code = 0 ]
 	refute dummy_is_on
 	fence_node -U n2

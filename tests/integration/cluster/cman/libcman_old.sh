@@ -9,7 +9,7 @@ sources=$(cd "$(dirname "$0")/../../../.." && pwd)
 libcman_enter "$@"
 
 programs="old_notifier.c old_device.c old_talker.c"
-says() { grep -qx -- "$2" "$RIG_ST/$1.said"; }
+says() { grep -qx -- "$2" "$RIG_ST/$1.output"; }
 
 # packaged: make a libcman.pc for the files in the build folder, as an installation would.
 packaged() {
@@ -30,13 +30,13 @@ build() {
 	done
 }
 
-# old NAME NODE PROGRAM ARGUMENT...: run the program on the node, with its output in NAME.said.
+# old NAME NODE PROGRAM ARGUMENT...: run the program on the node, with its output in NAME.output.
 old() {
 	local name=$1 node=$2
 	shift 2
 	# shellcheck disable=SC2086	# a list of words
 	node_exec "$node" env LD_LIBRARY_PATH="$RIG_BUILD" ${LIBCMAN_UNDER:-} "$RIG_BUILD/$1" "${@:2}" \
-		> "$RIG_ST/$name.said" 2>&1
+		> "$RIG_ST/$name.output" 2>&1
 }
 # whole: make sure that corosync is running on both nodes.
 whole() {
@@ -79,7 +79,7 @@ device_casts_vote_only_while_available() {
 	await 5 says device "device /dev/old available votes 2"
 	echo -n . >&"$in"
 	wait $!
-	[ "$(tail -n 1 "$RIG_ST/device.said")" = "no device" ]
+	[ "$(tail -n 1 "$RIG_ST/device.output")" = "no device" ]
 	refute says device "unregistered while it was available"
 	await 5 total_votes_are 1 2
 }
@@ -92,7 +92,7 @@ talkers_receive_all_greetings_in_same_order() {
 	wait $first
 	says one "from 1 port 177: greetings of n1"
 	says one "from 2 port 177: greetings of n2"
-	cmp "$RIG_ST/one.said" "$RIG_ST/two.said"
+	cmp "$RIG_ST/one.output" "$RIG_ST/two.output"
 }
 
 rig_start 2 transport=udpu token=1000 v=3000 y=1000 fence=none

@@ -63,7 +63,7 @@ device_that_queries_nodes_does_not_block_membership_change() {
 	mkfifo "$RIG_ST/old.in"
 	exec {in}<> "$RIG_ST/old.in"
 	node_exec 1 env LD_LIBRARY_PATH="$RIG_BUILD" "$RIG_BUILD/old_device" old 2 0 \
-		< "$RIG_ST/old.in" > "$RIG_ST/old.said" 2>&1 &
+		< "$RIG_ST/old.in" > "$RIG_ST/old.output" 2>&1 &
 	device=$!
 	for i in 1 2 3 4 5; do
 		whole 4
@@ -72,7 +72,7 @@ device_that_queries_nodes_does_not_block_membership_change() {
 	done
 	echo -n . >&"$in"
 	wait $device
-	grep -qx "no device" "$RIG_ST/old.said"
+	grep -qx "no device" "$RIG_ST/old.output"
 }
 
 rig_start 2 transport=udpu token=1000 v=120000 y=120000 fence=none

@@ -50,15 +50,15 @@ rejected_reload_fails_and_reports_the_reason() {
 	local code=0 tool="$RIG_BUILD/qdisk-tool"
 	cp "$RIG_ST/n1/cluster.conf" "$RIG_ST/good.conf"
 	sed 's/<quorumd /&paranoid="perhaps" /' "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
-	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/said" 2>&1 || code=$?
+	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/output" 2>&1 || code=$?
 	[ "$code" = 1 ]
-	grep -q '^qdisk-tool: reload: refused: .*paranoid="perhaps"' "$RIG_ST/said"
+	grep -q '^qdisk-tool: reload: refused: .*paranoid="perhaps"' "$RIG_ST/output"
 	await 5 status_is 1 '.config_rejected | test("perhaps")' true
-	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/said" # undo line wrapping
-	grep -q 'qdiskd rejected the new configuration and kept the old one: .*perhaps' "$RIG_ST/said"
+	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/output" # undo line wrapping
+	grep -q 'qdiskd rejected the new configuration and kept the old one: .*perhaps' "$RIG_ST/output"
 	cat "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
-	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/said" 2>&1
-	[ ! -s "$RIG_ST/said" ]
+	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/output" 2>&1
+	[ ! -s "$RIG_ST/output" ]
 	await 5 status_is 1 .config_rejected null
 	agree 1 2 3
 }
@@ -192,7 +192,7 @@ one_disk_again_gives_votes() {
 
 # Node 1 is alone on a disk that node 2 has never used. With a vote, both nodes would be quorate.
 new='the quorum disk is new and some nodes have not used it yet'
-fence_ack_all() { printf '%s\n' "$2" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/said" 2>&1; }
+fence_ack_all() { printf '%s\n' "$2" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/output" 2>&1; }
 new_disk_gives_no_vote_to_one_node_alone() {
 	rig_split 1 2
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l new > /dev/null 2>&1
@@ -204,11 +204,11 @@ new_disk_gives_no_vote_to_one_node_alone() {
 # Node 2 is gone for good, as after the loss of a site. The administrator confirms that it is off.
 last_node_is_quorate_on_fresh_disk_after_manual_confirmation() {
 	node_power_cut 2
-	refute fence_ack_all 1 "" || { diag "$(cat "$RIG_ST/said")"; return 1; }
-	grep -q '^n2$' "$RIG_ST/said"
-	await "$RIG_MASTER_S" fence_ack_all 1 n2 || { diag "$(cat "$RIG_ST/said")"; return 1; }
+	refute fence_ack_all 1 "" || { diag "$(cat "$RIG_ST/output")"; return 1; }
+	grep -q '^n2$' "$RIG_ST/output"
+	await "$RIG_MASTER_S" fence_ack_all 1 n2 || { diag "$(cat "$RIG_ST/output")"; return 1; }
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
-	fence_ack_all 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/said"
+	fence_ack_all 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/output"
 }
 
 cluster_start 2 votes=1 data=4194304 quorumd='master_wins="0"'

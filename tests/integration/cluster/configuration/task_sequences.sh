@@ -19,11 +19,11 @@
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-# shellcheck source=tests/lib/rig/dog.sh
-. "$RIG_DIR/dog.sh"
+# shellcheck source=tests/lib/rig/watchdog.sh
+. "$RIG_DIR/watchdog.sh"
 # shellcheck source=tests/integration/cluster/page.inc
 . "$(dirname "$0")/../page.inc"
-dog_needed
+watchdog_needed
 cluster_enter "$@"
 pacemaker_needed crm_node
 heuristics=$(cd "$(dirname "$0")/../../../../heuristics" && pwd)
@@ -94,7 +94,7 @@ program() {
 		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_is_well
 	done
 }
-watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restarts 's|^qdisk {|&\nwatchdog: /run/dog/watchdog|'; fi; }
+watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restarts 's|^qdisk {|&\nwatchdog: /run/fakedog/watchdog|'; fi; }
 disk_removed_and_readded() {
 	local n
 	for n in 1 2 3; do node_exec $n cp $file /etc/before; done
@@ -187,7 +187,7 @@ node_reinstalled() {
 	goes_down 2 node_power_cut
 	rm -rf "$RIG_ST"/n2/{etc,var}.up/*
 	node_boot 2
-	dog_start 2
+	watchdog_start 2
 	echo "$hosts" | node_exec 2 tee /etc/hosts > /dev/null
 	page "Reinstalling a node manually"
 	settles
@@ -279,7 +279,7 @@ goes_down() {
 	"$2" "$1"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
 }
-boots() { node_boot "$1" && dog_start "$1" && cluster_join "$1" && pacemaker_start "$1" && settles; }
+boots() { node_boot "$1" && watchdog_start "$1" && cluster_join "$1" && pacemaker_start "$1" && settles; }
 shuts_down() { page_run_command "$1" 'systemctl disable --now pacemaker qdiskd corosync' && node_power_cut "$1"; }
 power_fails() {
 	goes_down "$1" node_power_cut
@@ -329,7 +329,7 @@ corosync_conf_only "label: alpha" 'exec_a: true'
 sed -i '/^\t*expected_votes:/d; /^\t*votes:/d' "$RIG_ST"/n?/corosync.conf
 for n in 1 2 3; do
 	node_exec $n sh -c "echo $RIG_NET.3 n3 >> /etc/hosts; mkdir -p /usr/share/qdisk; cp -r $heuristics /usr/share/qdisk"
-	dog_start $n
+	watchdog_start $n
 done
 { primitive dummy ocf:pacemaker:Dummy monitor=5; } | pacemaker_configure stonith-enabled=false
 scenario cluster_runs

@@ -7,9 +7,9 @@
 # tests/system/machines tests the packages with the real systemd.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-# shellcheck source=tests/lib/rig/dog.sh
-. "$RIG_DIR/dog.sh"
-dog_needed
+# shellcheck source=tests/lib/rig/watchdog.sh
+. "$RIG_DIR/watchdog.sh"
+watchdog_needed
 cluster_enter "$@"
 hook=$(cd "$(dirname "$0")/../../../.." && pwd)/qdiskd/packages/qdisk-package-hook
 
@@ -93,12 +93,12 @@ no_restart_during_a_change_of_disk() {
 }
 
 no_restart_with_a_watchdog() {
-	dog_start 1
-	conf_edit 's|<quorumd |&watchdog="/run/dog/watchdog" |'
+	watchdog_start 1
+	conf_edit 's|<quorumd |&watchdog="/run/fakedog/watchdog" |'
 	declines "restart required to apply watchdog"
 	qdiskd_stop 1
 	qdiskd_start 1
-	await "$RIG_MASTER_S" dog_logged 1 armed
+	await "$RIG_MASTER_S" watchdog_logged 1 armed
 	declines "a watchdog is configured"
 }
 

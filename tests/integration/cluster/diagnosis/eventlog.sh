@@ -34,10 +34,10 @@ any_node_lists_the_events_of_a_dead_node() {
 
 since_option_omits_older_events() {
 	tells 1 '\[started\]'
-	events 1 --since 2030-01-01 2> "$RIG_ST/said" && return 1
-	grep -q 'no event has been recorded since then' "$RIG_ST/said"
-	events 1 --since never 2> "$RIG_ST/said" && return 1
-	grep -q -- '--since never: invalid time; examples: 90s' "$RIG_ST/said"
+	events 1 --since 2030-01-01 2> "$RIG_ST/output" && return 1
+	grep -q 'no event has been recorded since then' "$RIG_ST/output"
+	events 1 --since never 2> "$RIG_ST/output" && return 1
+	grep -q -- '--since never: invalid time; examples: 90s' "$RIG_ST/output"
 }
 
 # One event is corrupted, as by a failing disk, and one belongs to another node.
@@ -53,8 +53,8 @@ damaged_and_foreign_events_are_omitted_and_reported() {
 	[ "$(events 1 2> /dev/null | wc -l)" -ge $((good - 1)) ]
 }
 both_omissions_reported() {
-	events 1 2>&1 > /dev/null | tee "$RIG_ST/said" | grep -q 'n1: skipped 1 event in its event log: damaged' &&
-		grep -q 'n1: skipped 1 event in its event log: from another quorum disk or node' "$RIG_ST/said"
+	events 1 2>&1 > /dev/null | tee "$RIG_ST/output" | grep -q 'n1: skipped 1 event in its event log: damaged' &&
+		grep -q 'n1: skipped 1 event in its event log: from another quorum disk or node' "$RIG_ST/output"
 }
 
 # Events that occur while the disk hangs are queued, and written when the disk returns.
@@ -79,8 +79,8 @@ clock_offset_is_reported_and_corrected() {
 	await 10 tells 1 '  n3 +vote cast: .*\[vote-back\]'
 	await 10 clock_offset_reported
 	now=$(date +%s)
-	events 1 --since "$(date -d @$((now + 1800)) '+%Y-%m-%d %H:%M')" > "$RIG_ST/said" 2>&1 && return 1
-	grep -q 'no event has been recorded since then' "$RIG_ST/said"
+	events 1 --since "$(date -d @$((now + 1800)) '+%Y-%m-%d %H:%M')" > "$RIG_ST/output" 2>&1 && return 1
+	grep -q 'no event has been recorded since then' "$RIG_ST/output"
 }
 clock_offset_reported() { events 1 2>&1 > /dev/null | grep -qE 'n3: its clock is 3(59[0-9]|60[0-9]) s ahead of that of n1'; }
 

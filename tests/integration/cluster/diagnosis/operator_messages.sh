@@ -111,35 +111,35 @@ goes() { echo "n$(others "$1")" | node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-to
 # Maintenance that is announced on one node must take effect, and be displayed, on both.
 maintenance_is_announced_once() {
 	local tool="$RIG_BUILD/qdisk-tool"
-	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/said"
+	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/output"
 	log_contains 1 "maintenance: array firmware"
 	await 5 log_contains 2 "maintenance window of 1800 s announced by node n1"
 	await 5 quietly status_contains 2 "The maintenance window ends in 30 min"
-	node_exec 2 "$tool" maintenance end > "$RIG_ST/said"
+	node_exec 2 "$tool" maintenance end > "$RIG_ST/output"
 	await 5 log_contains 1 "the maintenance window has ended"
 	await 5 status_is 1 .maintenance_s 0
 	for _ in 1 2 3 4 5; do # in quick succession, as a script would
-		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/said"
-		node_exec 1 "$tool" maintenance end > "$RIG_ST/said"
+		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/output"
+		node_exec 1 "$tool" maintenance end > "$RIG_ST/output"
 		status_is 2 .maintenance_s 0
 	done
-	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/said" 2>&1
+	refute node_exec 1 "$tool" maintenance 25h > "$RIG_ST/output" 2>&1
 }
 
 # unconfirmed_by NODE PEER ARGUMENT: succeed if "qdisk-tool maintenance ARGUMENT" fails on the node,
 # claims no success, and says that it must be run on the peer.
 unconfirmed_by() {
-	local said=$RIG_ST/said.$1
-	refute node_exec "$1" "$RIG_BUILD/qdisk-tool" maintenance "$3" > "$said" 2>&1 &&
-		grep -q "run the same command on n$2," "$said" &&
-		refute grep -q "The maintenance window has" "$said"
+	local output=$RIG_ST/output.$1
+	refute node_exec "$1" "$RIG_BUILD/qdisk-tool" maintenance "$3" > "$output" 2>&1 &&
+		grep -q "run the same command on n$2," "$output" &&
+		refute grep -q "The maintenance window has" "$output"
 }
 
 # Node 1 is a corosync member without the disk, so no command passes in either direction.
 maintenance_fails_unless_every_member_confirms() {
 	local before other
 	cluster_restore
-	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 30m > "$RIG_ST/said"
+	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 30m > "$RIG_ST/output"
 	before=$(log_count 1 "$REJOINING")
 	lun_path 1 err
 	await 60 log_grown 1 "$REJOINING" "$before"

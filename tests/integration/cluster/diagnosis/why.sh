@@ -128,11 +128,11 @@ dead_master_is_replaced_and_reported_on_a_slow_disk() {
 	node_power_cut "$master"
 	await 60 node_quorate "$survivor" "$survivor"
 	await 60 fenced_once "$master" "$since"
-	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/said" || :
+	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/output" || :
 	node_exec "$survivor" sh -c 'blockdev --flushbufs "$("$0" status --json | jq -r .device)"' "$RIG_BUILD/qdisk-tool"
-	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" why >> "$RIG_ST/said" || :
-	grep -q "^Now" "$RIG_ST/said"
-	refute grep -E 'is writing|recently written' "$RIG_ST/said"
+	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" why >> "$RIG_ST/output" || :
+	grep -q "^Now" "$RIG_ST/output"
+	refute grep -E 'is writing|recently written' "$RIG_ST/output"
 }
 
 [ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \

@@ -13,11 +13,11 @@
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-# shellcheck source=tests/lib/rig/dog.sh
-. "$RIG_DIR/dog.sh"
+# shellcheck source=tests/lib/rig/watchdog.sh
+. "$RIG_DIR/watchdog.sh"
 # shellcheck source=tests/lib/rig/bmc.sh
 . "$RIG_DIR/bmc.sh"
-dog_needed
+watchdog_needed
 pacemaker_needed ipmi_sim fence_ipmilan
 cluster_enter "$@"
 
@@ -37,7 +37,7 @@ all_nodes_start() {
 	local n
 	for n in $(all_nodes); do
 		node_on "$n" || node_boot "$n"
-		node_exec "$n" test -e /run/dog/watchdog || dog_start "$n"
+		node_exec "$n" test -e /run/fakedog/watchdog || watchdog_start "$n"
 	done
 	cluster_join $(all_nodes)
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_agree
@@ -170,7 +170,7 @@ node_that_boots_alone_waits_for_manual_confirmation() {
 	# shellcheck disable=SC2046	# a list of words
 	node_power_cut $(all_nodes)
 	node_boot 1
-	dog_start 1
+	watchdog_start 1
 	cluster_join 1
 	await $((RIG_VOTE_EXPIRY_S + 30)) says 1 "has not succeeded yet, so its services"
 	node_blocked 1 1
@@ -180,7 +180,7 @@ node_that_boots_alone_waits_for_manual_confirmation() {
 
 begin() {
 	local n
-	cluster_start "$1" votes=$(($1 - 1)) votes_unset=1 token="${TOKEN:-1500}" default_times=1 lun=faulty quorumd='watchdog="/run/dog/watchdog"'
+	cluster_start "$1" votes=$(($1 - 1)) votes_unset=1 token="${TOKEN:-1500}" default_times=1 lun=faulty quorumd='watchdog="/run/fakedog/watchdog"'
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise the BMCs' address changes when n1 dies
 	sed -i -E "s/port=\"n(.)\"/ip=\"$RIG_NET.10\1\"/
 		s/agent=\"fence_rig\" [^ ]*\"/agent=\"fence_ipmilan\" username=\"fence\" password=\"secret\" lanplus=\"1\" cipher=\"3\" power_wait=\"0\"/" \

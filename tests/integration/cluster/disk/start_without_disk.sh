@@ -8,12 +8,12 @@
 cluster_enter "$@"
 
 # as_service [NAME=VALUE...]: run qdiskd on node 2 as a service manager would, with process 1 as its
-# parent and with NOTIFY_SOCKET set. Its stderr is appended to $RIG_ST/said.
+# parent and with NOTIFY_SOCKET set. Its stderr is appended to $RIG_ST/output.
 as_service() {
 	rm -f "$RIG_ST/code"
 	# shellcheck disable=SC2016	# for the shell in the node
 	node_exec 2 env NOTIFY_SOCKET=/run/notify.sock "$@" bash -c '
-		(exec > /dev/null 2>> "$1/said" < /dev/null
+		(exec > /dev/null 2>> "$1/output" < /dev/null
 		pid=$BASHPID
 		until grep -q "^PPid:.1$" /proc/$pid/status; do sleep 0.1; done
 		exec "$0" -c /etc/cluster/cluster.conf) &
@@ -22,7 +22,7 @@ as_service() {
 # shellcheck disable=SC2016	# for the shell in the node
 service_runs() { node_exec 2 bash -c 'kill -0 "$(cat /run/service.pid)" 2> /dev/null'; }
 service_gone() { ! service_runs; }
-said() { grep -c . "$RIG_ST/said"; }
+output_lines() { grep -c . "$RIG_ST/output"; }
 tries() { node_exec 2 stat -c %y /run/qdiskd/refused; }
 tried_since() { [ "$(tries)" != "$1" ]; }
 notified() { grep -qa "$1" "$RIG_ST/notified"; }
@@ -34,8 +34,8 @@ first_start_without_disk_exits_with_the_reason() {
 	await 10 node_exec 2 test -S /run/notify.sock
 	as_service
 	await 30 service_gone
-	grep -q "^qdiskd: no device has the label 'rig'" "$RIG_ST/said"
-	[ "$(said)" = 1 ]
+	grep -q "^qdiskd: no device has the label 'rig'" "$RIG_ST/output"
+	[ "$(output_lines)" = 1 ]
 }
 
 # If systemd restarted qdiskd for each attempt, every attempt would add eight lines to the journal.
@@ -49,8 +49,8 @@ later_starts_retry_in_one_process_and_log_once() {
 		await 30 tried_since "$last"
 	done
 	service_runs
-	[ "$(said)" -le 2 ] || { diag "$(cat "$RIG_ST/said")"; return 1; }
-	grep -q "retrying every 5 s, next report in 60.0 s" "$RIG_ST/said"
+	[ "$(output_lines)" -le 2 ] || { diag "$(cat "$RIG_ST/output")"; return 1; }
+	grep -q "retrying every 5 s, next report in 60.0 s" "$RIG_ST/output"
 }
 
 tools_report_why_the_daemon_cannot_start() {
@@ -65,7 +65,7 @@ waiting_process_starts_when_disk_appears() {
 	qdiskd_start 1
 	await $((20 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
 	service_runs
-	grep -q "^qdiskd: starting now, after retrying for" "$RIG_ST/said"
+	grep -q "^qdiskd: starting now, after retrying for" "$RIG_ST/output"
 	refute node_exec 2 test -e /run/qdiskd/refused
 }
 
@@ -97,18 +97,18 @@ file_prepare() {
 link_on_a_share_is_refused() {
 	file_prepare
 	ln -s /dev/qlun "$RIG_ST/file"
-	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/said" 2>&1 &
-	await 10 grep -q 'file leads to a symbolic link' "$RIG_ST/said"
+	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/output" 2>&1 &
+	await 10 grep -q 'file leads to a symbolic link' "$RIG_ST/output"
 	refute wait $!
 }
 unsafe_permissions_of_a_file_are_reported() {
 	file_prepare
 	on_share mkqdisk -y -c "$RIG_ST/file" -l rig > /dev/null 2>&1
 	chmod 666 "$RIG_ST/file"
-	on_share qdisk-tool check -c "$RIG_ST/file.conf" > "$RIG_ST/said" || :
-	grep -q disk-permissions "$RIG_ST/said"
-	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/said" 2>&1 &
-	await 30 grep -q 'file can be written or replaced by other users' "$RIG_ST/said"
+	on_share qdisk-tool check -c "$RIG_ST/file.conf" > "$RIG_ST/output" || :
+	grep -q disk-permissions "$RIG_ST/output"
+	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/output" 2>&1 &
+	await 30 grep -q 'file can be written or replaced by other users' "$RIG_ST/output"
 	node_power_cut 2
 }
 

@@ -57,14 +57,14 @@ configure() {
 	done
 }
 
-# run NODE PROGRAM ARGUMENT...: run one of our programs and save its output in the file "said".
+# run NODE PROGRAM ARGUMENT...: run one of our programs and save its output in the file "output".
 run() {
 	local code=0
-	node_exec "$1" timeout 120 "$RIG_BUILD/$2" "${@:3}" > "$RIG_ST/said" 2>&1 || code=$?
-	sed 's/^/# /; 8q' "$RIG_ST/said"
+	node_exec "$1" timeout 120 "$RIG_BUILD/$2" "${@:3}" > "$RIG_ST/output" 2>&1 || code=$?
+	sed 's/^/# /; 8q' "$RIG_ST/output"
 	return $code
 }
-said() { grep -q -- "$1" "$RIG_ST/said"; }
+output_has() { grep -q -- "$1" "$RIG_ST/output"; }
 has_problem() { qdisk_status "$1" '.problems[] | "\(.level) \(.name)"' | grep -qx "$2"; }
 no_problems() {
 	local n
@@ -95,7 +95,7 @@ unfencing_is_retried_and_shown_and_pacemaker_waits_for_it() {
 lost_keys_are_reported_and_storage_fencing_fails() {
 	rm "$RIG_ST"/key-n?
 	refute run 1 fence_node -v n2
-	said "own reservation key is missing"
+	output_has "own reservation key is missing"
 	await 20 has_problem 1 "critical storage-access"
 	await 20 has_problem 2 "critical storage-access"
 	run 1 fence_node -U
@@ -108,7 +108,7 @@ keys_pass_the_test() { { run 1 qdisk-tool test-fence && run 2 qdisk-tool test-fe
 node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
 	configure ping keys
 	run 1 fence_node n2
-	said "fence n2 success, cut off from shared storage"
+	output_has "fence n2 success, cut off from shared storage"
 	await 20 has_problem 1 "critical fence-device"
 	qdiskd_stop 2
 	qdiskd_start 2
@@ -122,15 +122,15 @@ device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
 	printf off > "$RIG_ST/outlet"
 	configure outlet
 	refute run 1 qdisk-tool test-fence n2
-	said "reports the node as off, but the node is running"
+	output_has "reports the node as off, but the node is running"
 	await 5 has_problem 1 "critical fence-device"
 	status_is 1 .safe false
 	refute run 1 check_qdisk
-	said CRITICAL
+	output_has CRITICAL
 	run 1 qdisk-tool metrics > /dev/null
-	said 'problem="fence-device"} 1'
+	output_has 'problem="fence-device"} 1'
 	refute run 1 fence_node -v n2
-	said "fence_dummy is not used"
+	output_has "fence_dummy is not used"
 	printf on > "$RIG_ST/outlet"
 	run 1 qdisk-tool test-fence n2
 	await 5 status_is 1 '.fence_devices | length' 0
@@ -139,7 +139,7 @@ device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
 agent_that_exits_with_102_has_failed() {
 	configure broken
 	refute run 1 fence_node -v n2
-	said "exit status 102"
+	output_has "exit status 102"
 }
 
 # Start fence_qdisk on the master against the other node, whose daemon is stopped so that it does not

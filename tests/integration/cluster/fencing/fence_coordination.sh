@@ -92,13 +92,13 @@ node_that_boots_by_itself_is_not_rebooted_again() {
 
 # The nodes have no watchdog, so nothing would reset a node that cannot read its eviction.
 poison_pill_fencing_is_rejected_without_watchdog() {
-	local since master victim said
+	local since master victim output
 	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
-	! said=$(node_exec "$master" timeout 20 fence_qdisk -m poison_pill -o off -n "n$victim" 2>&1) || return 1
-	diag "$said"
-	[[ "$said" == "fence_qdisk: n$victim: "*"armed watchdog"* ]]
+	! output=$(node_exec "$master" timeout 20 fence_qdisk -m poison_pill -o off -n "n$victim" 2>&1) || return 1
+	diag "$output"
+	[[ "$output" == "fence_qdisk: n$victim: "*"armed watchdog"* ]]
 	[ "$(ms_between "$since" "$(rig_now)")" -lt 3000 ]
 	node_on "$victim"
 	agree 1 2

@@ -36,10 +36,10 @@ fence_test_queries_devices_without_fencing() {
 	fencer_restore
 	status_is 1 .master 1
 	tool 1 test-fence
-	said "^n2: pdu2 (fence_switch) answers"
-	said "^n2 can be fenced$"
+	output_has "^n2: pdu2 (fence_switch) answers"
+	output_has "^n2 can be fenced$"
 	tool 2 test-fence
-	said "^n1: bmc1 (fence_ipmilan) answers"
+	output_has "^n1: bmc1 (fence_ipmilan) answers"
 	no_node_fenced 0
 }
 
@@ -47,8 +47,8 @@ fence_test_queries_devices_without_fencing() {
 unreachable_bmc_fails_the_test() {
 	in_switch ip addr del "$(bmc_address 1)/24" dev br0
 	refute tool 2 test-fence
-	said "^n1: bmc1 (fence_ipmilan) FAILS"
-	said "^n1 CANNOT BE FENCED from this node"
+	output_has "^n1: bmc1 (fence_ipmilan) FAILS"
+	output_has "^n1 CANNOT BE FENCED from this node"
 	await 10 cannot_fence 2 1
 	in_switch ip addr add "$(bmc_address 1)/24" dev br0
 	await 20 tool 2 test-fence
@@ -60,9 +60,9 @@ wrong_password_fails_the_test_and_is_not_shown() {
 	parameter_set bmc1 password $PASSWORD
 	await 60 cannot_fence 2 1
 	refute tool 2 test-fence
-	said "^n1: bmc1 (fence_ipmilan) FAILS"
+	output_has "^n1: bmc1 (fence_ipmilan) FAILS"
 	node_exec 2 "$RIG_BUILD/qdisk-tool" status --json > "$RIG_ST/shown" || :
-	refute grep -q $PASSWORD "$RIG_ST"/{said,shown,lun.img} "$RIG_ST"/n?/qdiskd.out
+	refute grep -q $PASSWORD "$RIG_ST"/{output,shown,lun.img} "$RIG_ST"/n?/qdiskd.out
 	parameter_set bmc1 password secret
 	failures_forget
 	await 60 no_device_fails 2
@@ -75,7 +75,7 @@ device_with_a_second_attribute_set_is_still_tested() {
 	cib_file_has 1 pdu2-params
 	pacemaker_settles 1
 	tool 1 test-fence
-	said "^n2: pdu2 (fence_switch) answers"
+	output_has "^n2: pdu2 (fence_switch) answers"
 }
 
 stale_node_entry_does_not_disturb_the_fence_test() {
@@ -83,7 +83,7 @@ stale_node_entry_does_not_disturb_the_fence_test() {
 	node_exec 1 cibadmin --create --scope nodes --xml-text '<node id="7" uname="older"/>'
 	await 10 cib_file_has 1 older
 	tool 1 test-fence
-	said "^n2 can be fenced$"
+	output_has "^n2 can be fenced$"
 }
 
 disabled_fencing_is_found_in_any_spelling() {
@@ -92,7 +92,7 @@ disabled_fencing_is_found_in_any_spelling() {
 	tool 1 check || :
 	node_exec 1 crm_attribute --name stonith-enabled --update true
 	await 10 refute cib_file_has 1 False
-	said stonith-off
+	output_has stonith-off
 }
 
 # bmc1 stops when n2 is in standby, but Pacemaker can still use it. The second half shows that a
@@ -121,10 +121,10 @@ one_confirmation_starts_the_service() {
 	await 60 switch_called "pdu2 reboot"
 	await 30 confirmation_is_accepted
 	await 30 resource_runs db 1
-	said "Pacemaker has accepted the confirmation"
+	output_has "Pacemaker has accepted the confirmation"
 	rm "$RIG_ST/refuses.pdu2"
 }
-confirmation_is_accepted() { echo n2 | tool 1 fence-ack --all && said "has recorded node n2 as fenced"; }
+confirmation_is_accepted() { echo n2 | tool 1 fence-ack --all && output_has "has recorded node n2 as fenced"; }
 
 # qdiskd must wait for as long as Pacemaker's stonith-timeout allows.
 device_that_needs_more_than_a_minute_fences_once() {

@@ -32,7 +32,7 @@ no_device_is_queried_while_a_fencing_is_pending() {
 	switch_log_clear
 	refute tool 1 test-fence n2
 	refute switch_called status
-	said "NOT TESTED, because Pacemaker is fencing a node"
+	output_has "NOT TESTED, because Pacemaker is fencing a node"
 }
 
 member_with_hung_qdiskd_is_fenced_once() {

@@ -30,16 +30,16 @@ nodes_without_names_have_their_devices_tested() {
 	status_is 1 .master 1
 	refute node_exec 1 corosync-cmapctl -g nodelist.node.0.name
 	tool 1 test-fence
-	for id in bmc2 left2 right2; do said ": $id (fence_switch) answers"; done
-	said " can be fenced$"
+	for id in bmc2 left2 right2; do output_has ": $id (fence_switch) answers"; done
+	output_has " can be fenced$"
 	await 10 status_is 1 .safe true
 }
 
 level_with_one_broken_pdu_does_not_work() {
 	touch "$RIG_ST"/refuses.{bmc2,right2}
 	refute tool 1 test-fence
-	said ": left2 (fence_switch) answers"
-	said " CANNOT BE FENCED from this node"
+	output_has ": left2 (fence_switch) answers"
+	output_has " CANNOT BE FENCED from this node"
 	await 10 status_is 1 '"\(.safe) \(.fence_devices[].can_fence)"' "false false"
 	rm "$RIG_ST/refuses.right2"
 }
@@ -49,8 +49,8 @@ broken_first_level_is_lost_redundancy() {
 	touch "$RIG_ST"/refuses.bmc{1,2}
 	for n in 1 2; do
 		refute tool $n test-fence
-		said ": bmc$((3 - n)) (fence_switch) FAILS"
-		said " can be fenced, but has lost redundancy"
+		output_has ": bmc$((3 - n)) (fence_switch) FAILS"
+		output_has " can be fenced, but has lost redundancy"
 		await 10 status_is $n '.fence_devices[] | "\(.node) \(.can_fence)"' "$((3 - n)) true"
 		has_problem $n fence-device
 	done
@@ -100,8 +100,8 @@ fence_test_ends_when_a_device_hangs() {
 	await 30 tool 2 test-fence
 	: > "$RIG_ST/hangs.bmc1"
 	refute tool 2 test-fence
-	said ": bmc1 (fence_switch) FAILS"
-	said " can be fenced, but has lost redundancy"
+	output_has ": bmc1 (fence_switch) FAILS"
+	output_has " can be fenced, but has lost redundancy"
 	rm "$RIG_ST/hangs.bmc1"
 	await 30 tool 2 test-fence
 }

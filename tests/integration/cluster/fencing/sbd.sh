@@ -8,11 +8,11 @@
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-# shellcheck source=tests/lib/rig/dog.sh
-. "$RIG_DIR/dog.sh"
+# shellcheck source=tests/lib/rig/watchdog.sh
+. "$RIG_DIR/watchdog.sh"
 pacemaker_needed sbd
 cluster_enter "$@"
-dog_needed
+watchdog_needed
 
 SBD_WATCHDOG_S=10
 
@@ -40,7 +40,7 @@ both_join() {
 	local n
 	for n in 1 2; do
 		node_on "$n" || node_boot "$n"
-		service_pid fakedog "$n" > /dev/null || dog_start "$n"
+		service_pid fakedog "$n" > /dev/null || watchdog_start "$n"
 	done
 	cluster_join 1 2
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
@@ -106,7 +106,7 @@ node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
 	since=$(rig_now)
 	qdiskd_freeze "$victim"
 	poison_pill_fences "$winner" "$victim" power
-	dog_logged "$victim" expired
+	watchdog_logged "$victim" expired
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
 	never_lost_quorum "$winner" "$since"
 	no_node_fenced "$since"
@@ -153,7 +153,7 @@ sbd_distrusts_the_quorum_with_corosyncs_default() {
 	await 10 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
 }
 
-cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1" fence="poison_pill"'
+cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/fakedog/watchdog" watchdog_outside="1" fence="poison_pill"'
 pacemaker_configure stonith-enabled=true < /dev/null
 sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
 	{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }

@@ -4,10 +4,10 @@
 # the device, and the rig resets a node whose watchdog expires. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-# shellcheck source=tests/lib/rig/dog.sh
-. "$RIG_DIR/dog.sh"
+# shellcheck source=tests/lib/rig/watchdog.sh
+. "$RIG_DIR/watchdog.sh"
 cluster_enter "$@"
-dog_needed
+watchdog_needed
 
 # Forbid qdiskd to reboot the node, so that only the watchdog can reset it.
 daemon_start() {
@@ -22,7 +22,7 @@ daemon_start() {
 expires_and_is_reset() {
 	local since
 	since=$(rig_now)
-	await 5 dog_logged "$1" expired
+	await 5 watchdog_logged "$1" expired
 	[ "$(ms_between "$since" "$(rig_now)")" -le $((1000 + 2 * CONF_INTERVAL_MS + 1500)) ]
 	await 5 node_off "$1"
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$(others "$1")"
@@ -32,7 +32,7 @@ both_start() {
 	local n
 	for n in 1 2; do
 		node_on "$n" || node_boot "$n"
-		service_pid fakedog "$n" > /dev/null || dog_start "$n"
+		service_pid fakedog "$n" > /dev/null || watchdog_start "$n"
 		service_pid corosync "$n" > /dev/null || corosync_start "$n"
 		qdiskd_running "$n" || daemon_start "$n"
 	done
@@ -43,20 +43,20 @@ cluster_restore() { both_start; }
 watchdog_is_armed_at_startup_and_petted_in_each_cycle() {
 	local before
 	both_start
-	log_contains 1 "watchdog /run/dog/watchdog armed, timeout 1 s"
-	before=$(dog_pets 1)
+	log_contains 1 "watchdog /run/fakedog/watchdog armed, timeout 1 s"
+	before=$(watchdog_pets 1)
 	nap 2
-	[ $(($(dog_pets 1) - before)) -ge $((2000 / CONF_INTERVAL_MS / 2)) ]
-	refute dog_logged 1 expired
-	refute dog_logged 2 expired
+	[ $(($(watchdog_pets 1) - before)) -ge $((2000 / CONF_INTERVAL_MS / 2)) ]
+	refute watchdog_logged 1 expired
+	refute watchdog_logged 2 expired
 }
 
 clean_stop_disarms_the_watchdog() {
 	qdiskd_stop 2
-	await 2 dog_last 2 disarmed
-	log_contains 2 "watchdog /run/dog/watchdog disarmed"
+	await 2 watchdog_last 2 disarmed
+	log_contains 2 "watchdog /run/fakedog/watchdog disarmed"
 	nap 1.5
-	refute dog_logged 2 expired
+	refute watchdog_logged 2 expired
 	both_start
 }
 
@@ -69,7 +69,7 @@ coordinated_restart_rearms_the_watchdog() {
 	await 20 log_grown 1 "armed, timeout 1 s" "$armed"
 	await $RIG_MASTER_S agree 1 2
 	nap 1.5
-	for n in 1 2; do refute dog_logged $n expired; done
+	for n in 1 2; do refute watchdog_logged $n expired; done
 }
 
 # Node 2 cannot see the other node restart. It must not wait for that node to leave a second time.
@@ -90,20 +90,20 @@ coordinated_restart_completes_when_a_path_hangs_meanwhile() {
 watchdog_change_requires_a_restart() {
 	local pets
 	cp "$RIG_ST/n1/cluster.conf" "$RIG_ST/with-watchdog"
-	sed -i 's|watchdog="/run/dog/watchdog"||' "$RIG_ST/n1/cluster.conf"
+	sed -i 's|watchdog="/run/fakedog/watchdog"||' "$RIG_ST/n1/cluster.conf"
 	node_exec 1 "$RIG_BUILD/qdisk-tool" reload | grep -q "restart required to apply watchdog;"
-	pets=$(dog_pets 1)
+	pets=$(watchdog_pets 1)
 	await 10 petted_since 1 $((pets + 2))
 	cp "$RIG_ST/with-watchdog" "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
 	await 10 status_is 1 .restart null
-	refute dog_logged 1 expired
+	refute watchdog_logged 1 expired
 }
-petted_since() { [ "$(dog_pets "$1")" -gt "$2" ]; }
+petted_since() { [ "$(watchdog_pets "$1")" -gt "$2" ]; }
 
 watchdog_resets_a_node_whose_daemon_was_killed() {
 	qdiskd_kill 2
-	await 2 dog_logged 2 "left armed"
+	await 2 watchdog_logged 2 "left armed"
 	expires_and_is_reset 2
 	both_start
 }
@@ -112,9 +112,9 @@ watchdog_resets_a_node_whose_daemon_was_killed() {
 stop_without_a_shutdown_record_leaves_the_watchdog_armed() {
 	lun_all err w
 	service_signal qdiskd 2 TERM
-	await 10 log_contains 2 "watchdog /run/dog/watchdog stays armed"
+	await 10 log_contains 2 "watchdog /run/fakedog/watchdog stays armed"
 	await 5 node_off 2
-	dog_logged 2 expired
+	watchdog_logged 2 expired
 	lun_all ok
 	both_start
 }
@@ -126,7 +126,7 @@ self_fence_that_cannot_reboot_leaves_the_watchdog_armed() {
 	victim=$(others "$master")
 	poison_pill_fences "$master" "$victim" power
 	log_contains "$victim" "self-fence denied"
-	dog_logged "$victim" expired
+	watchdog_logged "$victim" expired
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$master"
 	both_start
 }
@@ -138,7 +138,7 @@ watchdog_resets_a_node_whose_daemon_is_stalled() {
 	victim=$(others "$master")
 	qdiskd_freeze "$victim"
 	poison_pill_fences "$master" "$victim" power
-	dog_logged "$victim" expired
+	watchdog_logged "$victim" expired
 	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$master"
 	both_start
 }
@@ -151,7 +151,7 @@ stalled_corosync_is_killed_and_its_node_stays_up() {
 	service_signal corosync "$victim" STOP
 	await "$RIG_MASTER_S" service_ended corosync "$victim"
 	log_contains "$victim" "killing corosync: it is not responding, and could still count the quorum disk vote"
-	refute dog_logged "$victim" expired
+	refute watchdog_logged "$victim" expired
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	both_start
 }
@@ -163,16 +163,16 @@ watchdog_is_petted_while_all_nodes_report_disk_failure() {
 	local n pets=()
 	lun_all hang
 	for n in 1 2; do await "$RIG_MASTER_S" log_contains "$n" "this node will rejoin when"; done
-	for n in 1 2; do pets[n]=$(dog_pets "$n"); done
+	for n in 1 2; do pets[n]=$(watchdog_pets "$n"); done
 	nap 2.2
 	for n in 1 2; do
-		refute dog_logged "$n" expired
-		[ $(($(dog_pets "$n") - pets[n])) -ge $((2200 / CONF_INTERVAL_MS / 2)) ]
+		refute watchdog_logged "$n" expired
+		[ $(($(watchdog_pets "$n") - pets[n])) -ge $((2200 / CONF_INTERVAL_MS / 2)) ]
 	done
 	nodes_quorate 1,2
 	lun_all ok
 	await "$RIG_MASTER_S" agree 1 2
-	for n in 1 2; do refute dog_logged "$n" expired; done
+	for n in 1 2; do refute watchdog_logged "$n" expired; done
 }
 
 # One path recovers, so the other node must stop petting its watchdog. Its daemon exits, but the
@@ -185,7 +185,7 @@ watchdog_expires_when_disk_returns_only_for_peer() {
 	lun_path 1 ok
 	expires_and_is_reset 2
 	lun_all ok
-	refute dog_logged 1 expired
+	refute watchdog_logged 1 expired
 	both_start
 }
 
@@ -195,17 +195,17 @@ refused() {
 	daemon_start 2
 	await 10 service_ended qdiskd 2
 	[ "$(service_status qdiskd 2)" = 74 ]
-	log_contains 2 "watchdog /run/dog/watchdog: "
+	log_contains 2 "watchdog /run/fakedog/watchdog: "
 	log_contains 2 "$1"
 }
 
 watchdog_of_another_program_is_refused() {
 	qdiskd_stop 2
 	# Restart fakedog to get its default timeout of a minute. qdiskd had set it to one second.
-	dog_end 2
-	dog_start 2
-	service_start holder 2 sh -c "exec sleep 600 9> /run/dog/watchdog"
-	await 5 dog_last 2 armed
+	watchdog_end 2
+	watchdog_start 2
+	service_start holder 2 sh -c "exec sleep 600 9> /run/fakedog/watchdog"
+	await 5 watchdog_last 2 armed
 	refused "qdiskd needs its own watchdog"
 	await "$RIG_MASTER_S" status_is 1 .vote.state cast # node 2 may have been the master
 	service_signal holder 2 TERM
@@ -213,11 +213,11 @@ watchdog_of_another_program_is_refused() {
 }
 
 watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed() {
-	dog_end 2
-	dog_start 2 --min 10
+	watchdog_end 2
+	watchdog_start 2 --min 10
 	refused "the driver set a timeout of 10 s, but qdiskd needs 1 s"
-	await 2 dog_last 2 disarmed
-	dog_end 2
+	await 2 watchdog_last 2 disarmed
+	watchdog_end 2
 }
 
 watchdog_that_is_missing_is_refused() {
@@ -226,7 +226,7 @@ watchdog_that_is_missing_is_refused() {
 }
 
 # Fencing is not configured, so that only the watchdog can reset a node.
-cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/dog/watchdog" watchdog_outside="1"'
+cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/fakedog/watchdog" watchdog_outside="1"'
 scenario watchdog_is_armed_at_startup_and_petted_in_each_cycle
 scenario watchdog_is_petted_while_all_nodes_report_disk_failure
 scenario_long watchdog_expires_when_disk_returns_only_for_peer

@@ -19,7 +19,7 @@ split_is_won_by() {
 	for n in $2; do
 		node_blocked "$n"
 		refute status_is "$n" .vote.state cast
-		diag "both sides said quorate for $(quorum_overlap_ms "${1%% *}" "$(comma "$1")" "$n" "$since") ms (n$n)"
+		diag "both sides were quorate for $(quorum_overlap_ms "${1%% *}" "$(comma "$1")" "$n" "$since") ms (n$n)"
 	done
 	unharmed "$1" "$since"
 	rig_heal

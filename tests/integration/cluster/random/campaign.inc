@@ -23,7 +23,7 @@ campaign_play() {
 	CAMPAIGN_WHY=
 	STORM_FAULTS=()
 	STORM_SINCE=0
-	STORM_DOOMED=' '
+	STORM_VICTIMS=' '
 	mapfile -t plan < "$1"
 	for line in "${plan[@]}"; do
 		read -r word rest <<< "$line"
@@ -70,7 +70,7 @@ campaign_fails() {
 campaign_end() {
 	local n
 	STORM_SINCE=$(rig_now)
-	STORM_DOOMED=' '
+	STORM_VICTIMS=' '
 	mark "clean stop of all"
 	for n in $(all_nodes); do fault_begin leave "$n"; done
 	for n in $(all_nodes); do
@@ -116,7 +116,7 @@ storm_play() {
 	local began at what kind target action order
 	STORM_SINCE=$(rig_now)
 	mark "storm $1, master n$MASTER"
-	storm_doom
+	storm_victims_set
 	now_us
 	began=$NOW
 	mapfile -t order < <(storm_order)
@@ -149,14 +149,14 @@ storm_order() {
 	done | sort -s -n -k 1,1
 }
 
-# Set STORM_DOOMED to the nodes that may legitimately be evicted, fenced or reset in this storm.
-storm_doom() {
+# Set STORM_VICTIMS to the nodes that may legitimately be evicted, fenced or reset in this storm.
+storm_victims_set() {
 	local what kind target
-	STORM_DOOMED=' '
+	STORM_VICTIMS=' '
 	while read -r _ what kind target; do
 		[ "$target" != all ] || target=$(all_nodes)
 		case $what-$kind in
-		begin-kill | begin-stop | begin-freeze | begin-power | begin-lun*) STORM_DOOMED="$STORM_DOOMED$target " ;;
+		begin-kill | begin-stop | begin-freeze | begin-power | begin-lun*) STORM_VICTIMS="$STORM_VICTIMS$target " ;;
 		esac
 		[ "$what" = end ] || count_add "$kind" 1
 	done < <(storm_order)

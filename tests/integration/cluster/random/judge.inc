@@ -13,9 +13,9 @@ storm_judge() {
 
 # judge_says COMMAND: fail the campaign if the command prints a violation.
 judge_says() {
-	local said
-	said=$("$1" | head -n 1)
-	[ -z "$said" ] || campaign_fails "$said"
+	local output
+	output=$("$1" | head -n 1)
+	[ -z "$output" ] || campaign_fails "$output"
 }
 
 # Every exit of a daemon must be explained by an injected fault. Any other exit counts as a crash.
@@ -58,7 +58,7 @@ judge_words() {
 # power or its path to the quorum disk.
 judge_spared() {
 	local n spared=' '
-	for n in $(all_nodes); do [[ $STORM_DOOMED == *" $n "* ]] || spared="$spared$n "; done
+	for n in $(all_nodes); do [[ $STORM_VICTIMS == *" $n "* ]] || spared="$spared$n "; done
 	for n in $(all_nodes); do
 		awk -v n="$n" -v since="$STORM_SINCE" -v spared="$spared" '$1 >= since && /Writing eviction notice/ &&
 			sub(/.* for node /, "") && index(spared, " " $1 " ") { print "n" n " evicted n" $1 ", which no fault had touched" }' "$RIG_ST/n$n/qdiskd.out"

@@ -27,10 +27,10 @@ user_end() {
 # be trusted, because its replies would determine which commands run as root.
 fake_corosync_of_a_user_is_not_trusted() {
 	user_begin 1 65534 "$LOCAL_USER" serve cmap cfg cpg quorum votequorum
-	refute node_exec 1 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/said" 2>&1
-	grep -q 'corosync is not running on this node' "$RIG_ST/said"
-	refute node_exec 1 timeout 30 "$RIG_BUILD/cman_tool" status > "$RIG_ST/said" 2>&1
-	grep -q 'is it running' "$RIG_ST/said"
+	refute node_exec 1 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/output" 2>&1
+	grep -q 'corosync is not running on this node' "$RIG_ST/output"
+	refute node_exec 1 timeout 30 "$RIG_BUILD/cman_tool" status > "$RIG_ST/output" 2>&1
+	grep -q 'is it running' "$RIG_ST/output"
 	user_end 1
 }
 
@@ -135,11 +135,11 @@ all_requests_rejected() {
 privileged_requests_from_a_user_are_rejected() {
 	local master
 	master=$(a_master)
-	refute as_user "$master" "$RIG_BUILD/fence_qdisk" -o off -n "n$(others "$master")" 2> "$RIG_ST/said"
-	grep -q 'only root' "$RIG_ST/said"
+	refute as_user "$master" "$RIG_BUILD/fence_qdisk" -o off -n "n$(others "$master")" 2> "$RIG_ST/output"
+	grep -q 'only root' "$RIG_ST/output"
 	all_requests_rejected "$master" status.sock
-	refute user_sends "$master" control.sock status 2> "$RIG_ST/said"
-	grep -q 'Permission denied' "$RIG_ST/said"
+	refute user_sends "$master" control.sock status 2> "$RIG_ST/output"
+	grep -q 'Permission denied' "$RIG_ST/output"
 	# The daemon checks the user id too, in case an administrator changes the mode.
 	node_exec "$master" chmod 666 /run/qdiskd/control.sock
 	all_requests_rejected "$master" control.sock
@@ -150,9 +150,9 @@ privileged_requests_from_a_user_are_rejected() {
 
 # no_secret_in COMMAND...: the output shows the heuristic, but not its argument.
 no_secret_in() {
-	"$@" > "$RIG_ST/said" || :
-	grep -qF '"true ..."' "$RIG_ST/said"
-	refute grep -q s3cret "$RIG_ST/said"
+	"$@" > "$RIG_ST/output" || :
+	grep -qF '"true ..."' "$RIG_ST/output"
+	refute grep -q s3cret "$RIG_ST/output"
 }
 
 secrets_in_the_configuration_are_shown_only_to_root() {
@@ -161,7 +161,7 @@ secrets_in_the_configuration_are_shown_only_to_root() {
 	no_secret_in node_exec 1 "$RIG_BUILD/qdisk-tool" metrics
 	# The reason for rejecting a file quotes the file.
 	sed -i 's/<heuristic /&tko="s3cret" /' "$RIG_ST/n1/cluster.conf"
-	refute node_exec 1 "$RIG_BUILD/qdisk-tool" reload 2> "$RIG_ST/said"
+	refute node_exec 1 "$RIG_BUILD/qdisk-tool" reload 2> "$RIG_ST/output"
 	await 5 status_is 1 '.config_rejected | tostring | contains("s3cret")' true
 	await 5 user_status_is 1 '.config_rejected != null' true
 	no_secret_in as_user 1 "$RIG_BUILD/qdisk-tool" status --json

@@ -1,29 +1,29 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
-# dog.sh: a simulated hardware watchdog for each node. Source this file after rig.sh.
+# watchdog.sh: a simulated hardware watchdog for each node. Source this file after rig.sh.
 #
-# fakedog.c provides the device as /run/dog/watchdog inside the node and logs its events to
+# fakedog.c provides the device as /run/fakedog/watchdog inside the node and logs its events to
 # nN/fakedog.out. When the watchdog expires, the rig resets the node, as hardware would.
 
-dog_needed() { [ -c /dev/fuse ] || rig_skip "/dev/fuse is not there"; }
+watchdog_needed() { [ -c /dev/fuse ] || rig_skip "/dev/fuse is not there"; }
 
-# dog_start NODE [OPTION...]: start the node's watchdog. The options are passed to fakedog.
-dog_start() {
+# watchdog_start NODE [OPTION...]: start the node's watchdog. The options are passed to fakedog.
+watchdog_start() {
 	local n=$1
 	shift
 	: > "$RIG_ST/n$n/fakedog.out"
-	node_exec "$n" sh -c 'mkdir -p /run/dog; [ -c /dev/fuse ] || mknod /dev/fuse c 10 229'
-	service_start fakedog "$n" "$RIG_BIN/fakedog" /run/dog \
+	node_exec "$n" sh -c 'mkdir -p /run/fakedog; [ -c /dev/fuse ] || mknod /dev/fuse c 10 229'
+	service_start fakedog "$n" "$RIG_BIN/fakedog" /run/fakedog \
 		--reset "echo reset n$n | socat -t 5 - UNIX-CONNECT:$RIG_ST/power.sock > /dev/null &" "$@"
-	await 5 dog_logged "$n" ready
+	await 5 watchdog_logged "$n" ready
 }
-dog_end() {
+watchdog_end() {
 	service_signal fakedog "$1" TERM
 	await 5 service_ended fakedog "$1"
 }
-dog_logged() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
-dog_last() { [ "$(tail -n 1 "$RIG_ST/n$1/fakedog.out" | cut -d ' ' -f 2-)" = "$2" ]; }
-dog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
+watchdog_logged() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
+watchdog_last() { [ "$(tail -n 1 "$RIG_ST/n$1/fakedog.out" | cut -d ' ' -f 2-)" = "$2" ]; }
+watchdog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
 
 # poison_pill_fences MASTER VICTIM CAUSE: run fence_qdisk(8) on the master to fence the victim
 # through the quorum disk. The victim must have died before the agent reports success. CAUSE is the

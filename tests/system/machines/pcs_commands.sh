@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# pcs_habits.sh: the usual pcs commands work on a cluster that 'qdisk-tool setup' has made. The real
+# pcs_commands.sh: the usual pcs commands work on a cluster that 'qdisk-tool setup' has made. The real
 # pcs stops and starts a node, adds and removes one, and destroys the cluster. TAP.
 #
 # Environment: RELEASE  Debian release (default trixie); run build.sh for it first
