@@ -15,7 +15,7 @@ join() { node "$1" "$BUILD/qdisk-tool" join "$dev"; }
 nodes=(--name alpha --node "n1 10.99.0.1" --node "n2 10.99.0.2" --yes)
 answers=("${nodes[@]}" --fence "n1 none" --fence 'n2 fence_x ip=192.0.2.2 passwd=a "<b> &c x=1')
 
-said() { grep -qF -- "$1" "$tmp/out" || { echo "it does not say: $1"; cat "$tmp/out"; return 1; }; }
+output_has() { grep -qF -- "$1" "$tmp/out" || { echo "it does not say: $1"; cat "$tmp/out"; return 1; }; }
 untouched() {	# N [lun]: no file or service of node N changed; with "lun", the disk is blank too
 	[ -z "$(find "$tmp/n$1/etc" -type f)" ] && ! grep -q "^n$1:" "$tmp/services" 2> /dev/null || because "n$1 was changed" || return 1
 	[ -z "${2:-}" ] || cmp -n 73728 "$dev" /dev/zero
@@ -25,7 +25,7 @@ refuses() {	# TEXT COMMAND...
 	local text=$1
 	shift
 	! "$@" > "$tmp/out" 2>&1 || because "it is not refused" || return 1
-	said "$text"
+	output_has "$text"
 }
 cib=$tmp/n1/lib/pacemaker/cib/cib.xml
 cib_value_is() {	# XPATH VALUE
@@ -98,7 +98,7 @@ second_node() {
 	tr 'a-z01-' 'A-ZOI ' <<< "$code" | join 2 > "$tmp/out" 2>&1 || { cat "$tmp/out"; return 1; }
 	echo 1,2 > "$tmp/up"
 	wait "$first" || { cat "$tmp/first"; return 1; }
-	said "Joining cluster alpha as node n2" && modes_are 644 "$tmp"/n[12]/etc/corosync/corosync.conf || return 1
+	output_has "Joining cluster alpha as node n2" && modes_are 644 "$tmp"/n[12]/etc/corosync/corosync.conf || return 1
 	for f in corosync/corosync.conf corosync/authkey; do
 		cmp "$tmp/n1/etc/$f" "$tmp/n2/etc/$f" || return 1
 	done
@@ -106,7 +106,7 @@ second_node() {
 		setting_is quorum.device.qdisk.outage_mode "" && modes_are 600 "$tmp/n2/etc/corosync/authkey" &&
 		device_has n2 passwd 'a "<b> &c' && device_has n2 x 1 && device_has n2 provides unfencing && banned_from n2 "" || return 1
 	grep -qx 'n2: enable --quiet qdisk-relay' "$tmp/services" || because "join did not enable the relay" || return 1
-	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && join 2 > "$tmp/out" && said "has already joined"
+	grep -qx 'n2: start qdiskd' "$tmp/services" && spare_is_empty && join 2 > "$tmp/out" && output_has "has already joined"
 }
 uuid() { "$BUILD/qdisk-setup-helper" uuid "$dev"; }
 spare_is_empty() { cmp -i 69632:0 -n 4096 "$dev" /dev/zero; }
@@ -117,14 +117,14 @@ killed() { # the join code becomes invalid, and the same command can be run agai
 	kill "$(pgrep -P "$first")" # this is timeout(1), which forwards the signal
 	! wait "$first" && wait_for 20 node_is_gone && spare_is_empty && refuses "no cluster configuration was found on $dev" join 2 <<< "$code" || return 1
 	echo 1,2 > "$tmp/up"
-	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined"
+	setup 1 "$dev" > "$tmp/out" && output_has "All nodes have joined"
 }
 killed_hard() { # the join bundle stays on the disk; the next run erases it even if all nodes are up
 	setup_begin || return 1
 	kill -KILL -- "-$(pgrep -P "$first")" # the process group of timeout(1)
 	! wait "$first" 2> /dev/null && wait_for 20 node_is_gone && ! spare_is_empty > /dev/null || because "it was not killed in time" || return 1
 	echo 1,2 > "$tmp/up"
-	setup 1 "$dev" > "$tmp/out" && said "All nodes have joined" && spare_is_empty
+	setup 1 "$dev" > "$tmp/out" && output_has "All nodes have joined" && spare_is_empty
 }
 code_file_write() { (umask 077 && echo "$1" > "$tmp/code"); }
 unattended() { # join starts first, and both commands are repeated
@@ -138,8 +138,8 @@ unattended() { # join starts first, and both commands are repeated
 	wait $joining && echo 1,2 > "$tmp/up" && wait $! && ! grep -F $secret "$tmp/first" "$tmp/joining" &&
 		cmp "$tmp"/n[12]/etc/corosync/authkey || because "$(cat "$tmp/first" "$tmp/joining")" || return 1
 	rm "$tmp/services"
-	setup 1 "$dev" "${answers[@]}" --code-file "$tmp/code" > "$tmp/out" && said "Nothing to do" &&
-		"${join[@]}" > "$tmp/out" && said "Nothing to do" && [ ! -e "$tmp/services" ] &&
+	setup 1 "$dev" "${answers[@]}" --code-file "$tmp/code" > "$tmp/out" && output_has "Nothing to do" &&
+		"${join[@]}" > "$tmp/out" && output_has "Nothing to do" && [ ! -e "$tmp/services" ] &&
 		refuses "is not named beta" setup 1 "$dev" --name beta &&
 		refuses "run: qdisk-tool add-node n3 10.99.0.3" setup 1 "$dev" --node "n3 10.99.0.3" &&
 		refuses "n2 has other addresses" setup 1 "$dev" --node "n2 10.99.0.7"
@@ -155,7 +155,7 @@ dry_run_with_two_links() {
 	local options=(--show --name alpha --fence "n1 none" --fence "n2 fence_x passwd=s3cret" --node "n1 10.99.0.1 10.98.0.1")
 	fixture_reset
 	refuses "give one to all nodes or to none" setup 1 "$dev" "${options[@]}" --node "n2 10.99.0.2" &&
-		setup 1 "$dev" "${options[@]}" --node "n2 10.99.0.2 10.98.0.2" > "$tmp/out" && said "ring1_addr: 10.98.0.2" &&
+		setup 1 "$dev" "${options[@]}" --node "n2 10.99.0.2 10.98.0.2" > "$tmp/out" && output_has "ring1_addr: 10.98.0.2" &&
 		! grep s3cret "$tmp/out" && untouched 1 lun && [ -z "$(find "$tmp"/n1/{etc,lib} -mindepth 1)" ]
 }
 services_fail() { # running the command again resumes the setup
@@ -164,7 +164,7 @@ services_fail() { # running the command again resumes the setup
 	refuses "run the same command again to resume" setup 1 "$dev" "${answers[@]}" || return 1
 	rm "$tmp/broken"
 	echo 1,2 > "$tmp/up"
-	setup 1 "$dev" > "$tmp/out" && said "Resuming the interrupted setup" && said "All nodes have joined"
+	setup 1 "$dev" > "$tmp/out" && output_has "Resuming the interrupted setup" && output_has "All nodes have joined"
 }
 undone() {
 	fixture_reset
@@ -199,7 +199,7 @@ twice() {
 }
 content() {
 	label "$dev" theirs || return 1
-	refuses "holds a quorum disk labeled 'theirs'" setup 1 "$dev" "${answers[@]}" && said "add --overwrite" && untouched 1 &&
+	refuses "holds a quorum disk labeled 'theirs'" setup 1 "$dev" "${answers[@]}" && output_has "add --overwrite" && untouched 1 &&
 		"$MKQDISK" -f theirs > /dev/null
 	local rc=$?
 	fixture_reset
@@ -223,7 +223,7 @@ member_with_syntax_error() {
 }
 read_only() { read_only=1 refuses "cannot be written; nothing was changed" setup 1 "$dev" "${answers[@]}" && untouched 1 lun; }
 no_device() {
-	refuses "/dev/nowhere is not a block device" setup 1 /dev/nowhere && refuses "no device was given" setup 1 && said "$dev" &&
+	refuses "/dev/nowhere is not a block device" setup 1 /dev/nowhere && refuses "no device was given" setup 1 && output_has "$dev" &&
 		refuses "no cluster configuration was found on $dev" join 2 <<< x
 }
 
@@ -293,7 +293,7 @@ persistent_keys() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_scsi devices=$data" --fence "n2 fence_mpath devices=$data key=2" > "$tmp/out" &&
-		device_has n1 aptpl 1 && device_has n2 aptpl "" && said "fence_mpath cannot request persistent keys"
+		device_has n1 aptpl 1 && device_has n2 aptpl "" && output_has "fence_mpath cannot request persistent keys"
 }
 
 # ---- Testing a fence device when it is entered ----
@@ -302,16 +302,16 @@ wrong_password_in_an_option() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	refuses "the fence device of n2 does not work" setup 1 "$dev" "${nodes[@]}" --fence "n1 none" --fence "n2 fence_ipmilan password=wrong" &&
-		said "password=***" && untouched 1 lun || return 1
+		output_has "password=***" && untouched 1 lun || return 1
 	# A node often cannot reach its own BMC.
-	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_ipmilan password=wrong" --fence "n2 none" > "$tmp/out" && said "the test FAILED"
+	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_ipmilan password=wrong" --fence "n2 none" > "$tmp/out" && output_has "the test FAILED"
 }
 wrong_password_on_a_terminal() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
 	printf '%s\n' fence_ipmilan 192.0.2.12 admin wrong yes fence_ipmilan 192.0.2.12 admin right |
 		node 1 script -qec "$(printf '%q ' "$BUILD/qdisk-tool" setup "$dev" "${nodes[@]}" --fence "n1 none")" /dev/null > "$tmp/out"
-	said "the test FAILED" && said "it responds" && device_has n2 password right
+	output_has "the test FAILED" && output_has "it responds" && device_has n2 password right
 }
 
 # ---- Power fencing. Each of these tests continues with the cluster of the one before. ----

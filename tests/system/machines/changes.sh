@@ -24,12 +24,12 @@ cd "$(dirname "$0")/../../.." || exit 99
 machines_or_skip managers pcs crmsh openssh-server sudo
 conf=/etc/corosync/corosync.conf
 
-# on N COMMAND: run a shell command on a machine, show its output, and keep that in $M/said.
+# on N COMMAND: run a shell command on a machine, show its output, and keep that in $M/output.
 on() {
 	diag "n$1# $2"
-	machine "$1" timeout 600 sh -ec "$2" < /dev/null 2>&1 | tee "$M/said" | sed 's/^/#     /'
+	machine "$1" timeout 600 sh -ec "$2" < /dev/null 2>&1 | tee "$M/output" | sed 's/^/#     /'
 }
-said() { grep -q -- "$1" "$M/said"; }
+output_has() { grep -q -- "$1" "$M/output"; }
 everywhere() {
 	local n
 	for n in "${members[@]}"; do machine "$n" sh -ec "$1" < /dev/null || return 1; done
@@ -52,7 +52,7 @@ page() {
 refused() {
 	local before
 	before=$(files)
-	! on 1 "qdisk-tool $1 --yes" && said "$2" && [ "$(files)" = "$before" ]
+	! on 1 "qdisk-tool $1 --yes" && output_has "$2" && [ "$(files)" = "$before" ]
 }
 
 # Print what changes if n1 or n2 reboots or loses quorum, or if the service starts or stops.
@@ -140,17 +140,17 @@ invalid_settings_are_rejected() {
 nothing_changes_without_confirmation() {
 	local before
 	before=$(files)
-	on 1 'qdisk-tool set reboot=0 --show' && said '^+.*reboot: 0' && ! on 1 'qdisk-tool set reboot=0' &&
-		on 1 'qdisk-tool remove-node n3 --show' && said '^-.*name: n3' && [ "$(files)" = "$before" ] && nodes 3
+	on 1 'qdisk-tool set reboot=0 --show' && output_has '^+.*reboot: 0' && ! on 1 'qdisk-tool set reboot=0' &&
+		on 1 'qdisk-tool remove-node n3 --show' && output_has '^-.*name: n3' && [ "$(files)" = "$before" ] && nodes 3
 }
 empty_values_restore_the_files() {
 	local before
 	before=$(files)
-	page "Changing settings" && said '^-.*path_timeout: 200s' && [ "$(files)" = "$before" ]
+	page "Changing settings" && output_has '^-.*path_timeout: 200s' && [ "$(files)" = "$before" ]
 }
 token_is_raised_and_lowered() {
 	page "Changing the token timeout" && status_is timings.interval_ms 260 &&
-		page "Changing the token timeout" && said 'already has' &&
+		page "Changing the token timeout" && output_has 'already has' &&
 		on 2 'qdisk-tool set token= --yes' && status_is timings.interval_ms 200
 }
 token_is() { everywhere "corosync-cmapctl -g runtime.config.totem.token | grep -qw $1"; }
@@ -170,7 +170,7 @@ unfinished_change_is_completed() {
 		everywhere 'corosync-cmapctl -g quorum.device.sync_timeout | grep -q 3100'
 }
 change_is_reverted_if_a_node_cannot_write() {
-	on 3 "mkdir $conf.new" && refused 'set reboot=0' 'n3: .*cannot be written' && said 'active again' && on 3 "rm -r $conf.new"
+	on 3 "mkdir $conf.new" && refused 'set reboot=0' 'n3: .*cannot be written' && output_has 'active again' && on 3 "rm -r $conf.new"
 }
 change_is_reverted_if_qdiskd_cannot_use_it() {
 	refused 'set watchdog=/dev/null --timeout 30' 'active again' && await status_is vote.state cast
@@ -178,7 +178,7 @@ change_is_reverted_if_qdiskd_cannot_use_it() {
 stopped_relay_is_reported() {
 	on 2 'systemctl stop qdisk-relay' && refused 'set reboot=0' 'run this on n2' && on 2 'systemctl start qdisk-relay' && await relay_is_used
 }
-relay_is_used() { on 1 'qdisk-tool set reboot=0 --show' && ! said 'on one node'; }
+relay_is_used() { on 1 'qdisk-tool set reboot=0 --show' && ! output_has 'on one node'; }
 relay_is_off() { everywhere '! systemctl is-active qdisk-relay > /dev/null'; }
 relay_has_logged() { [ "$(machine 2 journalctl -u qdisk-relay | grep -c "$2")" = "$1" ]; }
 relay_ignores_replayed_and_forged_requests() {
@@ -188,9 +188,9 @@ relay_ignores_replayed_and_forged_requests() {
 readable_key_is_rejected() {
 	on 1 'chmod o+r /etc/corosync/authkey' && refused 'set reboot=0' 'n1: .*other than root' && on 1 'chmod o-r /etc/corosync/authkey'
 }
-pcs_sees_the_setting() { on 2 'qdisk-tool set path_timeout=300s --yes' && on 1 'pcs quorum config' && said 'path_timeout: 300s'; }
+pcs_sees_the_setting() { on 2 'qdisk-tool set path_timeout=300s --yes' && on 1 'pcs quorum config' && output_has 'path_timeout: 300s'; }
 crmsh_sees_the_setting() {
-	on 1 'qdisk-tool set token=3500 --yes' && on 2 'crm corosync get totem.token' && said 3500 && everywhere "grep -q 'config_version: 8' $conf"
+	on 1 'qdisk-tool set token=3500 --yes' && on 2 'crm corosync get totem.token' && output_has 3500 && everywhere "grep -q 'config_version: 8' $conf"
 }
 
 # ---- The disk ----
@@ -214,7 +214,7 @@ is_removed() {
 	members=("${members[@]:0:$1-1}")
 	status_is corosync.expected_votes,total_votes "$((2 * $1 - 3)),$((2 * $1 - 3))" &&
 		everywhere "! { cat $conf; cibadmin --query --scope configuration; crm_node --list; } | grep -w -e n$1 -e two_node" &&
-		await status_is safe true && on 2 "qdisk-tool remove-node n$1 --yes" && said 'has no node'
+		await status_is safe true && on 2 "qdisk-tool remove-node n$1 --yes" && output_has 'has no node'
 }
 unsafe_removals_are_rejected() {
 	on 1 'pcs resource create other ocf:pacemaker:Dummy; pcs constraint location other prefers n3; crm_resource --wait' &&
@@ -227,7 +227,7 @@ running_node_is_removed() {
 }
 node_is_removed_by_pcs() {
 	on 1 'pcs resource create all ocf:pacemaker:Dummy clone; crm_resource --wait' &&
-		on 1 'qdisk-tool remove-node n4 --yes' && said 'pcs cluster node remove' && is_removed 4
+		on 1 'qdisk-tool remove-node n4 --yes' && output_has 'pcs cluster node remove' && is_removed 4
 }
 node_is_added() {
 	members=(1 2 3 4)
@@ -235,15 +235,15 @@ node_is_added() {
 }
 n4_fence='n4 fence_ipmilan ip=192.0.2.14 password=secret'
 node_is_added_by_pcs() {
-	on 1 "pcs host auth n4 -u hacluster -p secret; qdisk-tool add-node n4 192.0.2.4 --fence '$n4_fence' --yes" && said 'pcs cluster node add' && node_is_added
+	on 1 "pcs host auth n4 -u hacluster -p secret; qdisk-tool add-node n4 192.0.2.4 --fence '$n4_fence' --yes" && output_has 'pcs cluster node add' && node_is_added
 }
-node_is_removed_by_crmsh() { on 1 'qdisk-tool remove-node n4 --yes' && said 'crm cluster run' && is_removed 4; }
+node_is_removed_by_crmsh() { on 1 'qdisk-tool remove-node n4 --yes' && output_has 'crm cluster run' && is_removed 4; }
 n3_is_fenced() { machine 1 crm_mon -1 | grep 'OFFLINE.*n3' > /dev/null && status_is fencing.node ''; }
 failed_node_is_removed_only_after_fencing() {
 	everywhere 'echo wrong > /root/power.password' && machine_off 3 && members=(1 2) && await nodes 2 && await status_is visible '1 2' &&
 		refused 'set reboot=0' 'n3 is not online' && refused 'remove-node n3' 'not been fenced' &&
 		everywhere 'echo secret > /root/power.password' && await n3_is_fenced &&
-		on 1 'qdisk-tool remove-node n3 --yes' && said 'Warning: n3 is not online' && is_removed 3
+		on 1 'qdisk-tool remove-node n3 --yes' && output_has 'Warning: n3 is not online' && is_removed 3
 }
 
 part_setup() {

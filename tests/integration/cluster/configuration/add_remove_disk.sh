@@ -64,11 +64,11 @@ services_follow() {
 	rm "$RIG_ST/service"
 }
 
-# tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/said.
+# tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/output.
 tool_start() {
 	# shellcheck disable=SC2016 # expanded inside
 	node_exec 1 env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
-		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/said" 2>&1 &
+		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/output" 2>&1 &
 	tool_pid=$!
 }
 tool_has_ended() { services_follow; pid_gone "$tool_pid"; }
@@ -77,18 +77,18 @@ tool_ends() {
 	local status=0
 	await 100 tool_has_ended
 	wait "$tool_pid" || status=$?
-	[ $status = "$1" ] || { sed 's/^/# /' "$RIG_ST/said"; diag "exit status $status"; return 1; }
+	[ $status = "$1" ] || { sed 's/^/# /' "$RIG_ST/output"; diag "exit status $status"; return 1; }
 }
 succeeds() { tool_start "$@"; tool_ends 0; }
 fails() { tool_start "$@"; tool_ends 1; }
 leaves_steps() { tool_start "$@"; tool_ends 3; }
-said() { grep -qE -- "$1" "$RIG_ST/said" || { sed 's/^/# /' "$RIG_ST/said"; return 1; }; }
+output_has() { grep -qE -- "$1" "$RIG_ST/output" || { sed 's/^/# /' "$RIG_ST/output"; return 1; }; }
 
 vote_is_counted() { total_votes_are 1 3 || total_votes_are 2 3; }
 add_succeeds() {
 	succeeds add-disk /dev/qlun --yes
 	vote_is_counted	# at once: add has waited for it
-	said '^-.*expected_votes: 2'
+	output_has '^-.*expected_votes: 2'
 	refute grep -E 'expected_votes|two_node' "$RIG_ST"/n[12]/corosync.conf
 	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-setup-helper" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
 }
@@ -99,7 +99,7 @@ add_refuses_option_that_needs_a_restart() {
 	for option in last_man_standing wait_for_all; do
 		pair_starts "$option: 1"
 		fails add-disk /dev/qlun --yes
-		said "corosync is running with $option"
+		output_has "corosync is running with $option"
 		nothing_was_changed
 	done
 }
@@ -110,16 +110,16 @@ add_refuses_file_that_corosync_would_not_start_with() {
 	sed -i 's/nodeid: 2/&\n\t\tquorum_votes: 2/; /quorum_votes: 1/d' "$RIG_ST"/n[12]/corosync.conf
 	files_remember
 	fails add-disk /dev/qlun --yes
-	said 'quorum.device.votes must be specified'
+	output_has 'quorum.device.votes must be specified'
 	nothing_was_changed
 }
 
 add_changes_nothing_without_consent() {
 	pair_starts
 	fails add-disk /dev/qlun
-	said 'without a terminal'
+	output_has 'without a terminal'
 	succeeds add-disk /dev/qlun --show
-	said '^-.*two_node: 1'
+	output_has '^-.*two_node: 1'
 	nothing_was_changed
 }
 
@@ -127,7 +127,7 @@ add_changes_nothing_without_consent() {
 add_on_a_terminal_asks_once() {
 	manager_is crm
 	pair_starts
-	printf 'y\nn\n' | node_exec 1 env PATH="$RIG_BUILD:$PATH" script -qec 'qdisk-tool add-disk /dev/qlun' /dev/null > "$RIG_ST/said" &
+	printf 'y\nn\n' | node_exec 1 env PATH="$RIG_BUILD:$PATH" script -qec 'qdisk-tool add-disk /dev/qlun' /dev/null > "$RIG_ST/output" &
 	tool_pid=$!
 	tool_ends 0
 	mkqdisk_in 1 -f rig > /dev/null
@@ -139,29 +139,29 @@ add_prints_the_steps_for_proxmox_and_unmanaged_clusters() {
 	node_exec 1 install -D /etc/corosync/corosync.conf /etc/pve/corosync.conf
 	succeeds add-disk /dev/qlun --show
 	node_exec 1 rm -r /etc/pve
-	said '^Changes to /etc/pve/corosync.conf'
-	said '^\+.*fence: none'
-	refute grep -E '^\+[[:space:]]*[a-z_]+: [^ ]+ ' "$RIG_ST/said"	# Proxmox VE reads one word
+	output_has '^Changes to /etc/pve/corosync.conf'
+	output_has '^\+.*fence: none'
+	refute grep -E '^\+[[:space:]]*[a-z_]+: [^ ]+ ' "$RIG_ST/output"	# Proxmox VE reads one word
 	nothing_was_changed
 	leaves_steps add-disk /dev/qlun --yes
-	said 'on every node: systemctl enable --now qdiskd'
+	output_has 'on every node: systemctl enable --now qdiskd'
 	files_are_unchanged
 	steps_are_taken
 	qdiskd_start 1 2
 	succeeds add-disk /dev/qlun --yes
-	said '^Nothing to do'
+	output_has '^Nothing to do'
 	vote_is_counted
 	leaves_steps set tko_up=3
 	steps_are_taken
 	await 10 status_is 2 .timings.tko_up 3
 	succeeds set tko_up=3
-	said '^Nothing to do'
+	output_has '^Nothing to do'
 }
 # Do what the command has printed: apply the difference on both nodes, and reload.
 steps_are_taken() {
 	local n
-	said 'on one node: corosync-cfgtool -R'
-	for n in 1 2; do sed -n '/^@@/,/^This command/p' "$RIG_ST/said" | patch -s --no-backup-if-mismatch "$RIG_ST/n$n/corosync.conf"; done
+	output_has 'on one node: corosync-cfgtool -R'
+	for n in 1 2; do sed -n '/^@@/,/^This command/p' "$RIG_ST/output" | patch -s --no-backup-if-mismatch "$RIG_ST/n$n/corosync.conf"; done
 	node_exec 1 corosync-cfgtool -R > /dev/null
 }
 
@@ -178,7 +178,7 @@ add_rolls_back_when_a_command_fails() {
 # The label of the previous scenario is still there, and is used again.
 add_rolls_back_when_qdiskd_does_not_start_on_a_node() {
 	serving=1 fails add-disk /dev/qlun --yes --timeout 8
-	said 'the quorum device is not active on node'
+	output_has 'the quorum device is not active on node'
 	files_are_unchanged
 	await 5 pair_has_no_device
 }
@@ -238,7 +238,7 @@ remove_is_rolled_back_and_then_succeeds() {	# FAILING_COMMAND FLAGS
 	files_remember
 	echo "$1" > "$RIG_ST/manager.fails"
 	fails remove-disk --yes
-	said 'the previous configuration is active again'
+	output_has 'the previous configuration is active again'
 	files_are_unchanged
 	vote_is_counted
 	succeeds remove-disk --yes
@@ -280,17 +280,17 @@ qdisk-saved-pcmk_delay_max=30s qdisk-saved-priority-fencing-delay=60" ]
 
 add_removes_delays_and_changes_no_agent() {
 	cib_is_adapted
-	refute grep s3cret "$RIG_ST/said"
+	refute grep s3cret "$RIG_ST/output"
 	succeeds add-disk --yes
-	said '^Nothing to do'
+	output_has '^Nothing to do'
 	fails add-disk --label other --yes
-	said 'already has a quorum disk; nothing was changed'
+	output_has 'already has a quorum disk; nothing was changed'
 }
 
 add_adapts_pacemaker_in_a_cluster_that_has_the_disk() {
 	cib_create no-quorum-policy=freeze
 	succeeds add-disk --show
-	said 'remove the fence delay pcmk_delay_max=30s from power'
+	output_has 'remove the fence delay pcmk_delay_max=30s from power'
 	cib_is_as_before
 	succeeds add-disk --yes
 	cib_is_adapted
@@ -300,7 +300,7 @@ delays_are_kept() {	# REASON
 	cib_summary > "$RIG_ST/cib.before"
 	succeeds add-disk --yes
 	cib_is_as_before
-	said "delays are kept, because $1"
+	output_has "delays are kept, because $1"
 }
 # In each of these clusters both sides of a partition fence, and only a delay lets one survive.
 add_keeps_delays_unless_quorum_decides_the_race() {
@@ -322,7 +322,7 @@ add_keeps_delays_unless_quorum_decides_the_race() {
 failed_remove_does_not_restore_the_delays() {
 	echo 'quorum device' > "$RIG_ST/manager.fails"
 	fails remove-disk --yes
-	said '^# set the fence delay pcmk_delay_max=30s for power'
+	output_has '^# set the fence delay pcmk_delay_max=30s for power'
 	cib_is_adapted
 }
 
@@ -330,8 +330,8 @@ remove_restores_the_delays() { cib_is_as_before; }
 
 two_node_is_refused() {	# REASON
 	succeeds remove-disk --show
-	refute grep '^+.*two_node' "$RIG_ST/said"
-	said "does not get two_node, because $1"
+	refute grep '^+.*two_node' "$RIG_ST/output"
+	output_has "does not get two_node, because $1"
 }
 remove_refuses_two_node_unless_fencing_decides_the_race() {
 	two_node_is_refused 'Pacemaker is not running'
@@ -353,7 +353,7 @@ remove_refuses_two_node_unless_fencing_decides_the_race() {
 remove_adds_delays() {
 	{ primitive one stonith:fence_ipmilan "$2"; primitive two stonith:fence_ipmilan "$3"; } | cib_write "${@:4}"
 	leaves_steps remove-disk --yes
-	said '^\+.*two_node: 1'
+	output_has '^\+.*two_node: 1'
 	[ "$(cib_summary | grep -c pcmk_delay_max=15s)" = "$1" ]
 }
 remove_ignores_the_delay_of_a_backup_device() {
@@ -417,7 +417,7 @@ outage_mode_is() {
 	done | cib_write
 	[ -z "${levels:-}" ] || sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" "$RIG_ST/cib.xml"
 	succeeds add-disk /dev/qlun --show
-	if [ "$1" = on ]; then said '^\+.*outage_mode: 1'; else refute grep outage_mode "$RIG_ST/said"; fi
+	if [ "$1" = on ]; then output_has '^\+.*outage_mode: 1'; else refute grep outage_mode "$RIG_ST/output"; fi
 }
 add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 	outage_mode_is on 'fence_ipmilan pcmk_host_list=n1' 'fence_ipmilan pcmk_host_map=n2:2'
@@ -435,7 +435,7 @@ set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT
 	local n
 	manager_is "$1"
 	succeeds set token="$2" --yes
-	said 'sees no other node with different timings'
+	output_has 'sees no other node with different timings'
 	for n in 1 2; do
 		node_exec $n corosync-cmapctl runtime.config.totem. quorum.device. > "$RIG_ST/keys"
 		grep -q "totem.token (u32) = $2$" "$RIG_ST/keys"
@@ -453,8 +453,8 @@ set_fails_if_a_node_does_not_get_the_file() {
 	files_remember
 	node_exec 1 sed -i '2i exit 0' /usr/sbin/crm
 	fails set reboot=0 --yes --timeout 5
-	said 'the nodes are using different settings'
-	said 'the previous configuration is active again'
+	output_has 'the nodes are using different settings'
+	output_has 'the previous configuration is active again'
 	files_are_unchanged
 }
 

@@ -19,10 +19,10 @@ members=(1 2)
 # tool NODE STATUS ARGUMENT...: run qdisk-tool, which must exit with this status.
 tool() {
 	local status=0
-	node_exec "$1" timeout 300 qdisk-tool "${@:3}" < /dev/null > "$RIG_ST/said" 2>&1 || status=$?
-	[ $status = "$2" ] || { sed 's/^/# /' "$RIG_ST/said"; diag "exit status $status"; return 1; }
+	node_exec "$1" timeout 300 qdisk-tool "${@:3}" < /dev/null > "$RIG_ST/output" 2>&1 || status=$?
+	[ $status = "$2" ] || { sed 's/^/# /' "$RIG_ST/output"; diag "exit status $status"; return 1; }
 }
-said() { grep -qE -- "$1" "${2:-$RIG_ST/said}" || { sed 's/^/# /' "${2:-$RIG_ST/said}"; return 1; }; }
+output_has() { grep -qE -- "$1" "${2:-$RIG_ST/output}" || { sed 's/^/# /' "${2:-$RIG_ST/output}"; return 1; }; }
 files() { for n in "${members[@]}"; do node_exec "$n" qdisk-setup-helper list $conf; done; }
 everywhere() { for n in "${members[@]}"; do await 30 status_is "$n" "$1" "$2"; done; }
 fence_option() { echo "n$1 fence_rig sock=$RIG_ST/power.sock port=n$1"; }
@@ -68,10 +68,10 @@ show_executes_nothing() {
 	local before
 	before=$(files; requests)
 	tool 1 0 set 'exec_a=touch /run/executed' --show
-	said '^\+.*exec_a: touch'
-	said "change $conf on n2 n1"
+	output_has '^\+.*exec_a: touch'
+	output_has "change $conf on n2 n1"
 	tool 1 0 add-node n3 "$RIG_NET.3" --fence "$(fence_option 3)" --show
-	said '^\+.*name: n3'
+	output_has '^\+.*name: n3'
 	tool 1 0 replace-disk /dev/qdata --show
 	tool 1 0 remove-disk --show
 	node_exec 1 test ! -e /run/executed
@@ -84,7 +84,7 @@ set_tries_a_heuristic_on_every_node() {
 	local before
 	before=$(files)
 	tool 1 1 set 'exec_a=hostname | grep n1' --yes
-	said 'n2: the new heuristic'
+	output_has 'n2: the new heuristic'
 	[ "$(files)" = "$before" ]
 	tool 1 0 set exec_a=true timeout_a=2s tko_up=3 --yes
 	everywhere '"\(.heuristics[0].program) \(.timings.tko_up)"' 'true 3'
@@ -111,9 +111,9 @@ commands_do_not_overlap() {
 	before=$(files)
 	change_stalls set reboot=0
 	tool 2 1 set path_timeout=200s --yes
-	said 'another command on n1 is changing the cluster'
+	output_has 'another command on n1 is changing the cluster'
 	change_fails
-	said 'the previous configuration is active again' "$RIG_ST/n1/tool.out"
+	output_has 'the previous configuration is active again' "$RIG_ST/n1/tool.out"
 	[ "$(files)" = "$before" ]
 }
 
@@ -121,8 +121,8 @@ revert_is_not_claimed_for_a_file_that_was_edited_meanwhile() {
 	change_stalls set reboot=0
 	node_exec 2 sed -i 's/reboot: 0/&\npath_timeout: 200s/' $conf
 	change_fails
-	said 'n2: .* has been modified by another program' "$RIG_ST/n1/tool.out"
-	said 'could NOT be confirmed' "$RIG_ST/n1/tool.out"
+	output_has 'n2: .* has been modified by another program' "$RIG_ST/n1/tool.out"
+	output_has 'could NOT be confirmed' "$RIG_ST/n1/tool.out"
 	node_exec 2 grep -q path_timeout $conf
 	tool 1 0 set reboot= path_timeout= --yes
 	refute grep -E 'reboot|path_timeout' <(files)
@@ -132,10 +132,10 @@ revert_is_not_claimed_for_the_edits_of_a_killed_command() {
 	instead_of_reload 'kill -KILL 0'
 	tool 1 137 set reboot=0 --yes
 	tool 1 0 set reboot=0 --show
-	said '^Planned steps'
+	output_has '^Planned steps'
 	instead_of_reload false
 	tool 1 1 set reboot=0 --yes
-	said 'has not finished, and cannot be reverted'
+	output_has 'has not finished, and cannot be reverted'
 	refute node_exec 1 grep reboot /var/lib/qdisk/corosync.conf.before
 	tool 1 0 set reboot= --yes
 }
@@ -144,7 +144,7 @@ steps_are_printed_unless_every_node_has_a_relay() {
 	service_signal relay 2 TERM
 	await 10 service_ended relay 2
 	tool 1 3 set reboot=0 --yes
-	said 'after you have run this on n2:'
+	output_has 'after you have run this on n2:'
 	service_start relay 2 qdisk-setup-helper relay-serve
 	await 30 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
 }
@@ -155,8 +155,8 @@ replacement_is_reverted_if_a_node_lacks_the_new_disk() {
 	data_path 2 err
 	tool 1 1 replace-disk /dev/qdata --yes --timeout 10
 	lun_release
-	said 'n2: '
-	said 'the previous configuration is active again'
+	output_has 'n2: '
+	output_has 'the previous configuration is active again'
 	[ "$(files)" = "$before" ]
 	everywhere '"\(.label) \(.vote.state)"' 'rig cast'
 }
@@ -165,21 +165,21 @@ disk_is_replaced() {
 	tool 1 0 replace-disk /dev/qdata --yes
 	status_is 2 '"\(.label) \(.vote.state)"' 'rig-2 cast'	# at once: the command has waited for it
 	tool 2 0 replace-disk /dev/qdata --yes
-	said '^Nothing to do'
+	output_has '^Nothing to do'
 }
 
 node_add_begins() {
 	rm -f "$RIG_ST"/n?/tool.*
 	tool_spawn 1 "" add-node n3 "$RIG_NET.3" --yes "$@"
-	await 60 grep -qs 'this code' "$RIG_ST/n1/tool.out" || said 'this code' "$RIG_ST/n1/tool.out"
+	await 60 grep -qs 'this code' "$RIG_ST/n1/tool.out" || output_has 'this code' "$RIG_ST/n1/tool.out"
 }
 node_that_never_joins_can_be_removed() {
 	node_add_begins --fence 'n3 none'
-	said 'outage mode will be switched off' "$RIG_ST/n1/tool.out"
+	output_has 'outage mode will be switched off' "$RIG_ST/n1/tool.out"
 	# shellcheck disable=SC2016	# expanded inside the node; the command is the parent of the lock's holder
 	node_exec 1 sh -c 'kill "$(corosync-cpgtool -e | sed -n "/^qdisk-lock/{n;p}" | xargs | cut -d " " -f 1 | xargs ps -o ppid= -p | xargs)"'
 	await 30 test -s "$RIG_ST/n1/tool.exit"
-	said 'give up with: qdisk-tool remove-node n3' "$RIG_ST/n1/tool.out"
+	output_has 'give up with: qdisk-tool remove-node n3' "$RIG_ST/n1/tool.out"
 	tool 2 0 remove-node n3 --yes
 	tool 2 0 set outage_mode=1 --yes
 	everywhere .corosync.expected_votes 3
@@ -188,14 +188,14 @@ node_that_never_joins_can_be_removed() {
 node_is_added() {
 	node_add_begins --fence "$(fence_option 3)"
 	tool_spawn 3 "$(sed -n 's/.*this code.*: *//p' "$RIG_ST/n1/tool.out")" join /dev/qdata
-	tool_succeeds 3 || said . "$RIG_ST/n3/tool.out"
+	tool_succeeds 3 || output_has . "$RIG_ST/n3/tool.out"
 	tool_succeeds 1 || { sed 's/^/# /' "$RIG_ST/n1/tool.out"; return 1; }
 	members=(1 2 3)
 	everywhere .corosync.total_votes 5
 	node_exec 2 cibadmin --query --xpath "//primitive[@id='fence-n3']" > /dev/null
 	node_exec 3 grep -q 'outage_mode: 1' $conf
 	tool 1 0 add-node n3 "$RIG_NET.3" --yes
-	said '^Nothing to do'
+	output_has '^Nothing to do'
 }
 
 stopped_node_is_removed() {
@@ -206,7 +206,7 @@ stopped_node_is_removed() {
 	members=(1 2)
 	everywhere '.visible | length' 2
 	tool 1 1 set reboot=0 --yes
-	said 'n3 is not online'
+	output_has 'n3 is not online'
 	tool 1 0 remove-node n3 --yes
 	everywhere .corosync.expected_votes 3
 	refute grep -w n3 <(files; node_exec 2 cibadmin --query --scope configuration)
@@ -223,7 +223,7 @@ disk_is_not_labeled_for_a_cluster_with_cluster_conf() {
 	node_exec 1 touch /etc/cluster/cluster.conf
 	tool 1 1 add-disk /dev/qlun --label other --overwrite --yes
 	node_exec 1 rm /etc/cluster/cluster.conf
-	said 'CLUSTERS WITH CLUSTER.CONF'
+	output_has 'CLUSTERS WITH CLUSTER.CONF'
 	refute mkqdisk_in 1 -f other
 }
 
@@ -232,7 +232,7 @@ interrupted_addition_of_a_disk_is_reverted() {
 	before=$(files)
 	instead_of_reload 'kill -TERM 0'
 	tool 1 1 add-disk /dev/qlun --overwrite --yes --timeout 20
-	said 'the previous configuration is active again'
+	output_has 'the previous configuration is active again'
 	[ "$(files)" = "$before" ]
 }
 
