@@ -159,6 +159,28 @@ static inline uint64_t qd_vote_lifetime_ms(const struct qd_params *params)
 }
 
 /**
+ * Get the time after which systemd restarts a daemon whose main loop hangs.
+ *
+ * The peers fence such a node after vote_lifetime, or after path_timeout if that is shorter, but never
+ * before heartbeat_timeout. Half of that time is left for the restart. With the default timings, the
+ * other half exceeds the pause that corosync tolerates.
+ *
+ * @return milliseconds; at least four intervals, because the daemon reports only at ticks
+ */
+static inline uint64_t qd_hang_timeout_ms(const struct qd_params *params)
+{
+	const uint64_t heartbeat_ms = qd_heartbeat_timeout_ms(&params->timings),
+		       lifetime_ms = qd_vote_lifetime_ms(params),
+		       least_ms = 4 * (uint64_t)params->timings.interval_ms;
+	uint64_t fenced_ms =
+		params->path_timeout_ms > heartbeat_ms ? params->path_timeout_ms : heartbeat_ms;
+
+	if (fenced_ms > lifetime_ms)
+		fenced_ms = lifetime_ms;
+	return fenced_ms / 2 > least_ms ? fenced_ms / 2 : least_ms;
+}
+
+/**
  * Get vote_expiry_wait, the time that a node must wait until a peer's vote has certainly expired.
  * This assumes that the peer has the same parameters; see also qd_cluster_vote_expiry_wait_ms().
  *

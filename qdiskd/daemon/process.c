@@ -26,6 +26,9 @@
 
 #define DELETED " (deleted)"
 
+/* Messages to systemd per timeout. With fewer, a pause that corosync tolerates could exceed it. */
+#define ALIVE_MESSAGES 16u
+
 bool process_pause(uint32_t ms)
 {
 	const struct timespec limit = { .tv_sec = ms / 1000,
@@ -123,12 +126,37 @@ int process_notify(const char *text)
 	if (path[0] == '@')
 		to.sun_path[0] = '\0'; /* an abstract name */
 	fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	if (fd < 0 || sendto(fd, text, strlen(text), 0, (const struct sockaddr *)&to,
+	if (fd < 0 || sendto(fd, text, strlen(text), MSG_DONTWAIT, (const struct sockaddr *)&to,
 			     (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length)) < 0)
 		rc = -errno;
 	if (fd >= 0)
 		(void)close(fd);
 	return rc;
+}
+
+/*
+ * Each message sets the timeout and restarts it, so the unit needs no WatchdogSec=, which could not
+ * follow the timings and would also apply while the daemon waits for its disk.
+ */
+static void timeout_notify(uint64_t timeout_ms)
+{
+	char text[64];
+
+	(void)snprintf(text, sizeof(text), "WATCHDOG_USEC=%llu", 1000ull * timeout_ms);
+	(void)process_notify(text); /* the next message follows long before the timeout */
+}
+
+void process_alive(struct process *process, uint64_t timeout_ms, uint64_t now_ms)
+{
+	if (now_ms < process->alive_due_ms)
+		return;
+	process->alive_due_ms = now_ms + timeout_ms / ALIVE_MESSAGES;
+	timeout_notify(timeout_ms);
+}
+
+void process_alive_end(void)
+{
+	timeout_notify(0);
 }
 
 void process_background(struct process *process)

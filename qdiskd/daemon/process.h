@@ -17,6 +17,7 @@ struct process {
 	int ready_fd; /* pipe to the parent process that waits for startup to end; -1 if none */
 	/* The stream on /dev/null that becomes stderr once the daemon is ready; NULL if none. */
 	FILE *null_stderr;
+	uint64_t alive_due_ms; /* when process_alive() sends its next message */
 };
 
 /** Store the path from which this program was started, even if the file has been replaced since. */
@@ -36,6 +37,15 @@ bool process_is_service(void);
 
 /** Send `text` to the service manager, if any, like sd_notify(3). Return 0 or negative errno. */
 int process_notify(const char *text);
+
+/**
+ * Tell the service manager, if any, that the main loop runs. systemd kills and restarts the daemon if
+ * no further call follows within `timeout_ms`. Call this at each tick; it never blocks.
+ */
+void process_alive(struct process *process, uint64_t timeout_ms, uint64_t now_ms);
+
+/** End that supervision, because the main loop has ended. */
+void process_alive_end(void);
 
 /** Redirect stdin, stdout and stderr to /dev/null. */
 void process_stdio_close(void);

@@ -101,6 +101,13 @@ power_cut_of_both() {
 	machine_on 1 && machine_on 2
 }
 kill_daemon() { machine 2 systemctl kill -s KILL qdiskd; }
+# The node would reset itself, or be evicted, if its daemon were not replaced in time.
+daemon_hangs() {
+	local pid boot
+	pid=$(machine 2 systemctl show -P MainPID qdiskd) boot=$(cat "$M/n2/boot")
+	machine 2 kill -STOP "$pid" && await machine 2 test ! -e "/proc/$pid" && await by_the_disk &&
+		[ "$(cat "$M/n2/boot")" = "$boot" ] && ! machine 1 journalctl -u qdiskd --since -1min | grep 'eviction'
+}
 format_refused() {
 	local n held=0
 	# The machines share one kernel, so only one of them can hold the device exclusively.
@@ -232,6 +239,7 @@ day corosync_is_upgraded_on_both_at_once upgrade_corosync_at_night
 day power_is_cut power_cut
 day power_of_both_is_cut power_cut_of_both
 day daemon_is_killed kill_daemon
+day hung_daemon_is_restarted_before_its_node_is_evicted daemon_hangs
 day quorum_disk_in_use_cannot_be_formatted format_refused
 day label_is_overwritten_and_written_again label_again
 day node_joins_when_quorum_disk_appears_after_boot lun_comes_late

@@ -70,6 +70,16 @@ adopted() {
 		[ "$(daemon)" = "$(machine 1 cat /run/qdiskd.pid)" ] && [ "$(machine 1 systemctl show -P NRestarts qdiskd)" = 0 ] &&
 		machine 1 systemctl stop qdiskd && ! machine 1 grep -x qdiskd /proc/[0-9]*/comm && machine 1 systemctl start qdiskd
 }
+# A healthy daemon must outlast the watchdog's timeout, and one that hangs must be replaced.
+unit_value() { machine 1 systemctl show -P "$1" qdiskd; }
+has_outlasted_watchdog() { [ "$(machine 1 qdisk-tool status --get uptime_ms)" -gt 12000 ]; }
+is_replaced() { [[ $(daemon) != "$1" && $(unit_value SubState) = running ]]; }
+hang_is_ended() {
+	local before
+	before=$(daemon)
+	await has_outlasted_watchdog && [ "$(daemon)" = "$before" ] && machine 1 kill -STOP "$before" &&
+		await is_replaced "$before" && machine 1 journalctl -u qdiskd | grep 'Watchdog timeout'
+}
 removed() { machine 1 dpkg -r qdisk && [ "$(daemon)" = 0 ] && ! machine 1 grep -x qdiskd /proc/[0-9]*/comm; }
 votes() { machine 1 qdisk-tool status || { echo n2 | machine 1 qdisk-tool fence-ack --all; return 1; }; }
 installed_again() { machine 1 sh -c 'dpkg -i /root/qdisk_*.deb && systemctl start qdiskd' && await votes; }
@@ -115,6 +125,7 @@ step daemon_starts quiet starts
 unit_is_silent() { ! machine 1 journalctl -u qdiskd | grep 'unset environment'; }
 step unit_names_no_unset_variable quiet unit_is_silent
 step systemd_adopts_manually_started_daemon quiet adopted
+step systemd_restarts_a_daemon_that_hangs quiet hang_is_ended
 step removal_stops_the_daemon quiet removed
 step daemon_votes_after_another_installation quiet installed_again
 step upgrade_leaves_the_daemon_running quiet upgraded

@@ -22,6 +22,17 @@ static void assert_timings(uint32_t i, uint32_t tko, uint32_t tko_up, uint32_t u
 
 CASE(defaults_at_token_3000, two, assert_timings(200, 32, 2, 2, 3))
 
+TEST(hung_daemon_is_restarted_after_a_tolerated_pause_and_before_it_is_fenced, two)
+{
+	is(qd_params_resolve(&config, &cs_config, &params, &findings), 0);
+	assert_in_range(qd_hang_timeout_ms(&params) * 15 / 16,
+			params.token_ms + params.consensus_ms, qd_vote_lifetime_ms(&params) / 2);
+
+	/* With explicit timings, a member is fenced at its heartbeat_timeout. */
+	params.path_timeout_ms = 0;
+	is(qd_hang_timeout_ms(&params), qd_heartbeat_timeout_ms(&params.timings) / 2);
+}
+
 TEST(default_interval_is_a_fifteenth_of_the_token_in_steps_of_10_ms, two)
 {
 	/* tko * interval is a little less than token + consensus, which is 2.2 * token. */
