@@ -254,11 +254,6 @@ static void check_common_mistakes(struct checker *j)
 		  "stonith-enabled=true",
 		  "Pacemaker's stonith-enabled is false, so it may start resources "
 		  "that are still running on an unreachable node" },
-		{ f->pacemaker && f->quorum_ignored, QD_SEV_ERROR, "quorum-ignored",
-		  "unless you need freeze or suicide, set the cluster property "
-		  "no-quorum-policy=stop",
-		  "Pacemaker's no-quorum-policy is ignore, so a partition without "
-		  "quorum keeps running resources" },
 		{ c->corosync_conf_only && fences_by_methods(f), QD_SEV_WARNING, "no-fencing",
 		  "start Pacemaker and configure a fence device for each node; see "
 		  "qdisk-setup(7)",

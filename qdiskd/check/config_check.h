@@ -77,9 +77,8 @@ struct check_inputs {
 	/* A node name that /etc/hosts maps to a loopback address, and that address. The name is
 	 * NULL or empty if there is none. */
 	const char *loopback_name, *loopback_address;
-	bool pacemaker; /* this node has a Pacemaker CIB */
-	/* The CIB sets stonith-enabled=false, or no-quorum-policy=ignore. */
-	bool stonith_off, quorum_ignored;
+	bool pacemaker;	  /* this node has a Pacemaker CIB */
+	bool stonith_off; /* the CIB sets stonith-enabled=false */
 	bool fence_qdisk; /* the CIB has a fence_qdisk device other than for poison-pill fencing */
 	bool fence_none;  /* Pacemaker has fencing enabled, but neither a fence device nor sbd */
 	/* Findings about this host and its fence agents, which are copied into the report. NULL if

@@ -142,6 +142,18 @@ static uint32_t pairs_digest(uint32_t digest, const struct clusterconf_element *
 
 /* ---- Cluster properties and nodes ---- */
 
+static enum cib_policy policy_read(const struct clusterconf_element *options)
+{
+	static const char name[] = "no-quorum-policy";
+
+	if (may_be(options, name, "ignore"))
+		return CIB_POLICY_IGNORE;
+	if (may_differ(options, name, "stop freeze"))
+		return CIB_POLICY_OTHER;
+	return may_be(options, name, "freeze") && !may_be(options, name, "stop") ? CIB_POLICY_FREEZE
+										 : CIB_POLICY_STOP;
+}
+
 static void properties_read(const struct clusterconf_element *top, struct cib *cib)
 {
 	const struct clusterconf_element *options = clusterconf_child(top, "crm_config");
@@ -149,7 +161,7 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 	cib->fencing_disabled = may_be(options, "stonith-enabled fencing-enabled", FALSE_WORDS);
 	cib->maintenance_mode = may_be(options, "maintenance-mode", TRUE_WORDS);
 	cib->action_off = may_be(options, "stonith-action fencing-action", "off poweroff");
-	cib->quorum_ignored = may_be(options, "no-quorum-policy", "ignore");
+	cib->policy = policy_read(options);
 	cib->have_watchdog = may_be(options, "have-watchdog", TRUE_WORDS);
 	cib->watchdog_fences =
 		cib->have_watchdog &&
@@ -529,4 +541,13 @@ bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node
 			return true;
 	}
 	return cib->have_watchdog;
+}
+
+bool cib_fencing_may_leave_running(const struct cib *cib)
+{
+	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
+		if (d->isolates || d->poison_pill || cib_device_uses_keys(d))
+			return true;
+	}
+	return cib_fencing_needs_quorum(cib, NULL);
 }

@@ -56,6 +56,14 @@ struct cib_level {
 	char devices[CIB_LEVEL_LEN]; /* resource IDs, separated by commas */
 };
 
+/** Pacemaker's no-quorum-policy. With rules, it is freeze only if it has no other value. */
+enum cib_policy {
+	CIB_POLICY_STOP, /* the default */
+	CIB_POLICY_FREEZE,
+	CIB_POLICY_OTHER, /* demote, suicide or fence */
+	CIB_POLICY_IGNORE,
+};
+
 /**
  * The hints. Each flag is true if the property has the stated value anywhere in the CIB, even under
  * a rule. The structure is too large for the stack.
@@ -63,8 +71,8 @@ struct cib_level {
 struct cib {
 	bool fencing_disabled; /* stonith-enabled or fencing-enabled is false */
 	bool maintenance_mode;
-	bool action_off;	  /* stonith-action or fencing-action is "off" or "poweroff" */
-	bool quorum_ignored;	  /* no-quorum-policy is "ignore" */
+	bool action_off; /* stonith-action or fencing-action is "off" or "poweroff" */
+	enum cib_policy policy;
 	bool have_watchdog;	  /* sbd is in use */
 	bool watchdog_fences;	  /* sbd is in use, and stonith-watchdog-timeout is not zero */
 	bool delayed_by_priority; /* priority-fencing-delay is not zero */
@@ -134,5 +142,8 @@ bool cib_device_uses_keys(const struct cib_device *device);
  * for a node that keeps running because it still has quorum. A `node` of NULL means any node.
  */
 bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node);
+
+/** Return true if a device is known to leave a fenced node running, or to rely on its loss of quorum. */
+bool cib_fencing_may_leave_running(const struct cib *cib);
 
 #endif

@@ -208,6 +208,18 @@ static bool has_power_fencing(const struct cib *cib, const struct cib_node *node
 	return false;
 }
 
+/* Return true if a node cannot be running after Pacemaker has fenced it, whichever device did that. */
+static bool has_only_power_fencing(const struct cib *cib)
+{
+	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
+		const enum fence_effect effect = fence_agent_effect(session_get(), d->agent, "");
+
+		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
+			return false;
+	}
+	return !cib_fencing_may_leave_running(cib);
+}
+
 int helper_power_fencing(char **args)
 {
 	static struct cib cib; /* large */
@@ -226,5 +238,6 @@ int helper_power_fencing(char **args)
 		if (!has_power_fencing(&cib, node))
 			helper_fail("no fence device powers %s off", node->name);
 	}
+	puts(has_only_power_fencing(&cib) ? "only" : "also");
 	return 0;
 }

@@ -88,7 +88,10 @@ int helper_agent_test(char **args);
 /** NODE AGENT: print the fence device for the CIB. Its KEY=VALUE lines are on standard input. */
 int helper_primitive(char **args);
 
-/** CIB ID...: succeed if this CIB file has power fencing for each of these nodes. */
+/**
+ * CIB ID...: succeed if this CIB file has power fencing for each of these nodes. Prints "also" if it has
+ * other kinds of fencing too, such as storage fencing or sbd, and otherwise "only".
+ */
 int helper_power_fencing(char **args);
 
 /* ---- The join bundle (bundle.c, which lists the exit statuses) ---- */

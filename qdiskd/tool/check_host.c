@@ -185,6 +185,34 @@ static void cib_delays_check(const struct cib *cib, struct check_report *report)
 			"priority-fencing-delay is set, so Pacemaker may wait for a node that is already off");
 }
 
+/* Explain what no-quorum-policy means for a brief loss of quorum, which a quorum disk can cause. */
+static void policy_check(const struct cib *cib, struct check_report *report)
+{
+	static const char freeze[] =
+		"if every node has power fencing, set the cluster property no-quorum-policy=freeze";
+	static const char stop[] =
+		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
+	const bool fences = !cib->fencing_disabled && cib_has_fencing(cib, NULL);
+	const bool powers_off = fences && !cib_fencing_may_leave_running(cib);
+
+	if (cib->policy == CIB_POLICY_IGNORE)
+		check_add_finding(
+			report, QD_SEV_ERROR, "quorum-ignored", powers_off ? freeze : stop,
+			"Pacemaker's no-quorum-policy is ignore, so a partition without quorum starts resources and fences");
+	else if (cib->policy == CIB_POLICY_FREEZE && powers_off)
+		check_add_finding(
+			report, QD_SEV_INFO, "quorum-policy", "",
+			"Pacemaker's no-quorum-policy is freeze, so a node without quorum keeps its services until it is fenced, and starts none");
+	else if (cib->policy == CIB_POLICY_FREEZE)
+		check_add_finding(
+			report, QD_SEV_WARNING, "quorum-policy", stop,
+			"Pacemaker's no-quorum-policy is freeze, but fencing may leave a node running, so its services could run on two nodes");
+	else if (powers_off)
+		check_add_finding(
+			report, QD_SEV_WARNING, "quorum-policy", freeze,
+			"Pacemaker's no-quorum-policy is not freeze, so a brief loss of quorum, as when qdiskd restarts on the last running node, interrupts the services");
+}
+
 const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report)
 {
 	static struct cib cib; /* large */
@@ -201,11 +229,11 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 				  error);
 		return NULL;
 	}
-	if (!cib.quorum_ignored && !inputs->corosync->two_node)
+	if (cib.policy != CIB_POLICY_IGNORE && !inputs->corosync->two_node)
 		cib_delays_check(&cib, report);
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
 	inputs->stonith_off = cib.fencing_disabled;
-	inputs->quorum_ignored = cib.quorum_ignored;
+	policy_check(&cib, report);
 	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);
 	return &cib;
 }

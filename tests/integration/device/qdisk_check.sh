@@ -394,13 +394,13 @@ delays() {
 	local delay device=(fence_good pcmk_host_list=n1)
 	conf "$dev" && label_lun || return 1
 	for delay in pcmk_delay_max=30s 'pcmk_delay_base=n1:0;n2:5' delay=5; do
-		cib_with "${device[@]}" "$delay" && finds 0 fence-delay no-watchdog || return 1
+		cib_with "${device[@]}" "$delay" && finds 0 fence-delay no-watchdog quorum-policy || return 1
 	done
-	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 no-watchdog || return 1
+	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 no-watchdog quorum-policy || return 1
 	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="priority-fencing-delay" value="60"/></cluster_property_set></crm_config>&|' "$tmp/cib"
-	finds 0 fence-delay no-watchdog || return 1
+	finds 0 fence-delay no-watchdog quorum-policy || return 1
 	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
-	finds 0 no-watchdog
+	finds 0 no-watchdog quorum-policy
 }
 delay_is_needed() {
 	cib_with fence_good pcmk_delay_max=30s
@@ -410,10 +410,24 @@ delay_is_needed() {
 	rm "$tmp/cib"
 	return $rc
 }
+# policy_is_rated SEVERITY POLICY AGENT: the finding about this no-quorum-policy has this severity.
+policy_is_rated() {
+	local found
+	cib_with "$3"
+	sed -i "s|<nodes>|<crm_config><cluster_property_set id='o'><nvpair id='p' name='no-quorum-policy' value='$2'/></cluster_property_set></crm_config>&|" "$tmp/cib"
+	checked 0 --json -c "$tmp/conf" || return 1
+	found=$(jq -r '.findings[] | select(.name == "quorum-policy").severity' "$tmp/out")
+	rm "$tmp/cib"
+	[ "$found" = "$1" ] || because "$2 with $3 is rated '$found'"
+}
+policies() {
+	policy_is_rated info freeze fence_good && policy_is_rated warning stop fence_good && policy_is_rated warning suicide fence_good &&
+		policy_is_rated warning freeze fence_sbd && policy_is_rated '' stop fence_sbd
+}
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 47
+plan 48
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -434,7 +448,7 @@ check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
-check check_reports_circular_fencing_delegation circle configured 1 fence-circle no-watchdog
+check check_reports_circular_fencing_delegation circle configured 1 fence-circle no-watchdog quorum-policy
 check check_accepts_poison_pill_method_as_not_circular circle poison_pill 0 no-watchdog
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
@@ -462,4 +476,5 @@ check fence_test_reports_node_without_fence_method no_method
 check fence_test_rejects_invalid_usage fence_usage
 check fence_delays_are_reported_unless_they_are_zero delays
 check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
+check no_quorum_policy_is_rated_by_the_kind_of_fencing policies
 check fence_test_says_so_if_there_is_nothing_to_test fence_without_file

@@ -210,18 +210,14 @@ CASE(check_reports_an_error_if_sync_timeout_exceeds_the_sbd_watchdog_timeout, NU
      (void)qd_params_resolve(&config, &corosync, &params, &param_findings),
      assert_only("parameters", QD_SEV_ERROR, "exceeds sbd's watchdog timeout (5000 ms)"))
 
-TEST(check_reports_pacemaker_with_fencing_disabled_or_quorum_ignored)
+TEST(check_reports_pacemaker_with_fencing_disabled)
 {
 	good();
-	inputs.stonith_off = inputs.quorum_ignored = true; /* irrelevant without Pacemaker */
+	inputs.stonith_off = true; /* irrelevant without Pacemaker */
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0);
 	inputs.pacemaker = true;
-	inputs.quorum_ignored = false;
 	assert_only("stonith-off", QD_SEV_WARNING, "stonith-enabled is false");
-	inputs.stonith_off = false;
-	inputs.quorum_ignored = true;
-	assert_only("quorum-ignored", QD_SEV_ERROR, "no-quorum-policy is ignore");
 }
 
 /* Pacemaker would ask qdiskd to fence a dead node, and qdiskd would ask Pacemaker, in a loop. */

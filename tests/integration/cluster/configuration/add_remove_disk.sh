@@ -429,6 +429,40 @@ add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 	rm "$RIG_ST/cib.xml"
 }
 
+# policy_becomes POLICY OLD_POLICY [AGENT [PROPERTY=VALUE]]: a second fence device has this agent. An
+# empty policy is one that is not set.
+policy_becomes() {
+	{ primitive power stonith:fence_ipmilan pcmk_delay_max=5; [ -z "${3:-}" ] || primitive other "stonith:$3"; } |
+		cib_write ${2:+"no-quorum-policy=$2"} "${@:4}"
+	[ -n "$2" ] || CIB_file=$RIG_ST/cib.xml crm_attribute --name no-quorum-policy --delete > /dev/null
+	cib_summary > "$RIG_ST/cib.before"
+	succeeds add-disk --yes
+	[ "$(cib_find "//nvpair[@name='no-quorum-policy']/@value")" = "$1" ]
+}
+policy_is_restored() {
+	output_has 'no-quorum-policy from .* to freeze'
+	leaves_steps remove-disk --yes
+	cib_is_as_before
+}
+add_freezes_only_with_pure_power_fencing_and_remove_undoes_it() {
+	manager_is none
+	policy_becomes freeze ''
+	policy_is_restored
+	policy_becomes freeze ignore fence_kdump
+	output_has 'remove the fence delay'
+	policy_is_restored
+	policy_becomes demote demote
+	output_has 'no-quorum-policy is left as you have set it'
+	policy_becomes stop stop fence_scsi
+	policy_becomes stop stop fence_sbd
+	policy_becomes stop stop '' have-watchdog=true
+	policy_becomes freeze stop
+	CIB_file=$RIG_ST/cib.xml crm_attribute --name no-quorum-policy --update stop
+	succeeds add-disk --yes
+	output_has 'no-quorum-policy is left as you have set it'
+	rm "$RIG_ST/cib.xml"
+}
+
 add_follows_a_remove() { succeeds add-disk /dev/qlun --yes --overwrite && vote_is_counted; }
 
 set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT
@@ -502,6 +536,7 @@ scenario remove_with_pcs_rolls_back_or_removes_expected_votes
 scenario remove_restores_the_delays
 scenario add_enables_outage_mode_only_if_every_node_has_power_fencing
 scenario add_follows_a_remove
+scenario add_freezes_only_with_pure_power_fencing_and_remove_undoes_it
 scenario set_is_distributed_by_crmsh_and_pcs
 scenario set_fails_if_a_node_does_not_get_the_file
 scenario remove_with_pcs_takes_back_two_node_without_fencing

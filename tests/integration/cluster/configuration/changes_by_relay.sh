@@ -27,6 +27,7 @@ files() { for n in "${members[@]}"; do node_exec "$n" qdisk-setup-helper list $c
 everywhere() { for n in "${members[@]}"; do await 30 status_is "$n" "$1" "$2"; done; }
 fence_option() { echo "n$1 fence_rig sock=$RIG_ST/power.sock port=n$1"; }
 requests() { cat "$RIG_ST"/n?/relay.out | grep -c '^request' || :; }
+policy_is() { [ "$(node_exec 2 crm_attribute --name no-quorum-policy --query --quiet --default stop)" = "$1" ]; }
 service_start_time() { node_exec 1 stat -c %y /run/Dummy-service.state; }
 
 # harmless SCENARIO: the nodes that stay keep quorum, and the service keeps running.
@@ -56,6 +57,7 @@ cluster_is_set_up() {
 	resources_add "$(primitive service ocf:pacemaker:Dummy | tr -d '\n')" "$(prefers service 1)"
 	await 60 service_start_time > /dev/null 2>&1
 	everywhere .vote.state cast
+	policy_is freeze
 	# shellcheck disable=SC2016	# expanded inside the node
 	program_wrap 1 corosync-cfgtool '[ ! -e /run/stall ] || { : > /run/stalled; while [ -e /run/stall ]; do sleep 0.1; done; exit 1; }
 		[ ! -e /run/instead ] || { line=$(cat /run/instead); rm /run/instead; eval "$line"; exit 1; }'
@@ -176,12 +178,15 @@ node_add_begins() {
 node_that_never_joins_can_be_removed() {
 	node_add_begins --fence 'n3 none'
 	output_has 'outage mode will be switched off' "$RIG_ST/n1/tool.out"
+	policy_is stop
 	# shellcheck disable=SC2016	# expanded inside the node; the command is the parent of the lock's holder
 	node_exec 1 sh -c 'kill "$(corosync-cpgtool -e | sed -n "/^qdisk-lock/{n;p}" | xargs | cut -d " " -f 1 | xargs ps -o ppid= -p | xargs)"'
 	await 30 test -s "$RIG_ST/n1/tool.exit"
 	output_has 'give up with: qdisk-tool remove-node n3' "$RIG_ST/n1/tool.out"
 	tool 2 0 remove-node n3 --yes
 	tool 2 0 set outage_mode=1 --yes
+	tool 2 0 add-disk --yes
+	policy_is freeze
 	everywhere .corosync.expected_votes 3
 }
 
@@ -214,6 +219,7 @@ stopped_node_is_removed() {
 
 disk_is_removed() {
 	tool 1 0 remove-disk --yes
+	policy_is stop
 	refute has_device 1
 	refute has_device 2
 	[ "$(files | grep -c 'two_node=1')" = 2 ]

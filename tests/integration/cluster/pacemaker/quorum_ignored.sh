@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # quorum_ignored.sh: with no-quorum-policy=ignore, Pacemaker fences from both sides of a
 # partition, and only a fence delay decides the race. Check that such a pair still keeps one node
-# after "qdisk-tool add-disk". n1 is the master. Needs Pacemaker.
+# after "qdisk-tool add-disk", which leaves that policy because the administrator has gone back to it.
+# n1 is the master. Needs Pacemaker.
 # shellcheck source=tests/integration/cluster/fencer.inc
 . "$(dirname "$0")/../fencer.inc"
 # shellcheck source=tests/integration/service/clusters.inc
@@ -18,11 +19,12 @@ pair_start() {
 	{
 		primitive fence stonith:fence_rig sock="$RIG_ST/power.sock" pcmk_delay_base="n$1:15s"
 		primitive db ocf:pacemaker:Dummy monitor=5
-	} | pacemaker_configure no-quorum-policy=ignore stonith-timeout=60s
+	} | pacemaker_configure no-quorum-policy=ignore qdisk-saved-no-quorum-policy=ignore stonith-timeout=60s
 	corosync_start 1 2
 	await 20 nodes_quorate 1,2
 	pacemaker_start 1 2
 	disk_add
+	grep -q 'delays are kept' "$RIG_ST/n1/add.out"
 	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 2 .master 1
 	pacemaker_settles 1
 	echo 3 > "$RIG_ST/power-slow"
