@@ -84,7 +84,7 @@ static bool login_take(struct probes *p)
 	return false;
 }
 
-/* A device that is not probed is assumed to work, unless it is known to fail. */
+/* A node that needs no fence device counts as able to fence, unless a test has shown otherwise. */
 static void device_probe_start(struct daemon *d, uint32_t id)
 {
 	const char *name = daemon_node_name(d, id);
@@ -96,11 +96,11 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 	} else if (!d->params.fencing || d->params.poison_pill) {
 		results_add(d, QD_EXT_CAN_FENCE);
 	} else if (!login_take(&d->probes)) {
-		results_add(d, QD_EXT_CAN_FENCE);
 		log_line(LOG_WARNING,
-			 "the fence device of %s is not probed, because corosync traffic has "
+			 "the fence device of %s is only pinged, because corosync traffic has "
 			 "stalled more than %u times in %u minutes; check the cluster network",
 			 name, PROBE_LOGINS_MAX, PROBE_LOGINS_PERIOD_MS / 60000u);
+		helper_start(d, &d->probes.device, FENCE_TASK_PROBE_PING, id);
 	} else {
 		fence_monitor_stop(d); /* many devices allow only one login */
 		helper_start(d, &d->probes.device, FENCE_TASK_PROBE_DEVICE, id);

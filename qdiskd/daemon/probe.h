@@ -7,8 +7,8 @@
 #include "fence/task.h"
 #include "qd_protocol.h"
 
-/** A fence device is probed at most this often within this period, so that an unstable network
- * cannot exhaust its sessions or lock its account. */
+/** The probes log in to a fence device at most this often within this period, so that an unstable
+ * network cannot exhaust its sessions or lock its account. Further probes only ping the device. */
 #define PROBE_LOGINS_MAX       3u
 #define PROBE_LOGINS_PERIOD_MS 600000u
 

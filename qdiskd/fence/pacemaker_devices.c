@@ -481,7 +481,7 @@ static bool level_answers_ping(struct examination *x)
 	return false;
 }
 
-static enum fence_outcome probe_run(struct examination *x)
+static enum fence_outcome probe_run(struct examination *x, bool may_log_in)
 {
 	const char *obstacle = fencer_obstacle(x);
 	bool complete;
@@ -491,7 +491,7 @@ static enum fence_outcome probe_run(struct examination *x)
 		return fence_probe_result(x->s, 0, obstacle);
 	if (level_answers_ping(x))
 		(void)fence_probe_result(x->s, QD_EXT_CAN_FENCE, FENCE_PROBE_PING);
-	if (obstacle)
+	if (obstacle || !may_log_in)
 		return FENCE_UNDEFINED;
 	complete = devices_list(x);
 	queries_start(x);
@@ -511,12 +511,12 @@ static enum fence_outcome probe_run(struct examination *x)
 				  x->count ? FENCE_PROBE_NO_ANSWER : FENCE_PROBE_NO_DEVICE);
 }
 
-enum fence_outcome fence_pacemaker_probe(struct fence_session *s)
+enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in)
 {
 	struct examination *x = examination_new(s, s->task.node_id, s->task.name,
 						MIN(PROBE_TIMEOUT_MS, s->task.base_timeout_ms));
 	const enum fence_outcome outcome =
-		x ? probe_run(x) : fence_probe_result(s, 0, FENCE_PROBE_NO_DEVICE);
+		x ? probe_run(x, may_log_in) : fence_probe_result(s, 0, FENCE_PROBE_NO_DEVICE);
 
 	free(x);
 	return outcome;

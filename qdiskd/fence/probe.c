@@ -128,15 +128,29 @@ enum fence_outcome fence_probe_device(struct fence_session *s)
 	const struct qd_config_node *node = qd_config_node_of(config, s->task.node_id);
 
 	if (!node || !node->method_count)
-		return fence_pacemaker_probe(s);
+		return fence_pacemaker_probe(s, /* may_log_in */ true);
 	if (node_passes(s, config, node, device_answers_ping))
 		(void)fence_probe_result(s, QD_EXT_CAN_FENCE, FENCE_PROBE_PING);
 	if (node_passes(s, config, node, device_answers_agent))
 		return fence_probe_result(s, QD_EXT_CAN_FENCE, FENCE_PROBE_ANSWER);
 	(void)fence_probe_result(s, 0, FENCE_PROBE_NO_ANSWER);
+
+	/* The result of Pacemaker's devices, if any, replaces that one. */
 	if (fence_pacemaker_has_own_devices(s))
-		(void)fence_pacemaker_probe(s); /* its result, if any, replaces that one */
+		(void)fence_pacemaker_probe(s, /* may_log_in */ true);
 	return FENCE_SUCCEEDED;
+}
+
+enum fence_outcome fence_probe_ping(struct fence_session *s)
+{
+	const struct qd_config *config = s->task.config;
+	const struct qd_config_node *node = qd_config_node_of(config, s->task.node_id);
+
+	if (node && node_passes(s, config, node, device_answers_ping))
+		return fence_probe_result(s, QD_EXT_CAN_FENCE, FENCE_PROBE_PING);
+	if (node && node->method_count && !fence_pacemaker_has_own_devices(s))
+		return FENCE_UNDEFINED;
+	return fence_pacemaker_probe(s, /* may_log_in */ false);
 }
 
 /* ---- The network ---- */

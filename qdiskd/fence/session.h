@@ -271,8 +271,9 @@ enum fence_outcome fence_pacemaker_test(struct fence_session *s);
  * methods in cluster.conf. */
 bool fence_pacemaker_has_own_devices(struct fence_session *s);
 
-/** Make the same test as a probe, with a short timeout. See fence_probe_device(). */
-enum fence_outcome fence_pacemaker_probe(struct fence_session *s);
+/** Make the same test as a probe, with a short timeout. See fence_probe_device(). Unless `may_log_in`
+ * is true, the devices are only pinged. */
+enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in);
 
 /**
  * Have the local Pacemaker check the reservation keys that it registers for this node. Its monitor of
@@ -307,6 +308,9 @@ bool fence_address_answers(struct fence_session *s, const char *address);
 /** Check whether a fence device of the task's node answers. Pacemaker's devices are used if the node
  * has no method, or if its methods fail. */
 enum fence_outcome fence_probe_device(struct fence_session *s);
+
+/** Do the part of fence_probe_device() that needs no login: ping the devices. */
+enum fence_outcome fence_probe_ping(struct fence_session *s);
 
 /**
  * Check the carrier of this node's corosync links, and ping its default gateway for up to a second.

@@ -47,6 +47,7 @@
 
 /** The probes by which partitions are ranked. */
 #define FENCE_TASK_PROBE_DEVICE	   "probe-device"
+#define FENCE_TASK_PROBE_PING	   "probe-ping" /* probe the device without a login */
 #define FENCE_TASK_PROBE_NETWORK   "probe-network"
 #define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
 #define FENCE_TASK_PROBE_FAILURES  "probe-failures" /* does Pacemaker's fencing keep failing? */

@@ -11,6 +11,7 @@
 
 static struct daemon d;
 static uint64_t clock_ms;
+static unsigned pings;
 static unsigned logins, history_reads;
 
 uint64_t daemon_now_ms(void)
@@ -42,6 +43,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 		       const struct fence_task *task, uint64_t now_ms)
 {
 	(void)runner, (void)task, (void)now_ms;
+	pings += strcmp(name, FENCE_TASK_PROBE_PING) == 0;
 	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
 	history_reads += strcmp(name, FENCE_TASK_PROBE_FAILURES) == 0;
 	helper->running = true;
@@ -70,6 +72,7 @@ static void setup(void)
 	d.params.node_id = 1;
 	d.params.fencing = true;
 	clock_ms = 1000;
+	pings = 0;
 	logins = history_reads = 0;
 }
 
@@ -118,7 +121,8 @@ TEST(logins_are_limited_while_the_network_is_unstable, setup)
 	for (unsigned i = 0; i < 10; i++)
 		traffic_stalls();
 	is(logins, PROBE_LOGINS_MAX);
-	is(d.engine.probe.results, QD_EXT_CAN_FENCE);
+	is(pings, 10 - PROBE_LOGINS_MAX);
+	is(d.engine.probe.results, 0);
 	assert_true(d.probes.network.running);
 	clock_ms += PROBE_LOGINS_PERIOD_MS;
 	traffic_stalls();

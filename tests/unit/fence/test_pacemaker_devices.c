@@ -229,6 +229,10 @@ CASE(probe_only_pings_a_device_whose_own_timeout_is_longer, setup,
 	     "bmc", ""),
      file("pings-bmc", 0644, ""), assert_string_equal(probe(), CAN_FENCE FENCE_PROBE_PING),
      is(test(), FENCE_SUCCEEDED), lacks(calls(), "query bmc n2 4\n"))
+CASE(probe_without_a_login_sends_no_query, one_bmc,
+     is(fence_probe_ping(session_for(2)), FENCE_UNDEFINED), lacks(notes, FENCE_PROBE_ANSWER),
+     file("pings-bmc", 0644, ""), (void)fence_probe_ping(session_for(2)),
+     has(notes, FENCE_PROBE_PING), lacks(calls(), "query"))
 CASE(refused_login_replaces_the_reply_to_a_ping, one_bmc, file("status-bmc", 0644, "1"),
      file("pings-bmc", 0644, ""), assert_string_equal(probe(), "0 " FENCE_PROBE_NO_ANSWER),
      has(notes, FENCE_PROBE_PING))

@@ -49,6 +49,18 @@ TEST(device_that_ignores_pings_is_still_asked, agents_setup)
 	lacks(notes, "ping");
 }
 
+TEST(probe_without_a_login_reports_only_a_device_that_answers_the_ping, agents_setup)
+{
+	file("ping", 0755, "#!/bin/sh\ntest \"$4\" = near\n");
+	plan(&config, 2, "ip=far");
+	is(fence_probe_ping(session_for(2)), FENCE_UNDEFINED);
+	lacks(notes, ANSWERS);
+	plan(&config, 3, "ip=near");
+	is(fence_probe_ping(session_for(3)), FENCE_SUCCEEDED);
+	has(notes, ANSWERS " a ping");
+	lacks(calls(), "action=status");
+}
+
 TEST(broken_backup_method_is_lost_redundancy, agents_setup)
 {
 	plan(&config, 2, "psu=1|do=deny");
