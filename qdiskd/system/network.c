@@ -3,11 +3,128 @@
 #include "network.h"
 
 #include <arpa/inet.h>
+#include <dirent.h>
 #include <errno.h>
 #include <ifaddrs.h>
+#include <limits.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#include "file.h"
+
+/* The kernel allows no deeper stack of interfaces. */
+#define STACK_DEPTH_MAX 8u
+
+/* In sysfs, an interface has a link with this prefix to each interface directly below it. */
+#define LOWER_PREFIX "lower_"
+
+/* The kinds of port at the bottom of a stack of interfaces. A later kind is more likely to be the
+ * one that leads to the other nodes. */
+enum port_kind { PORT_NONE, PORT_GUEST, PORT_VIRTUAL, PORT_HARDWARE };
+
+/* The most likely kind of port below an interface, and whether one port of that kind works. */
+struct uplink {
+	enum port_kind kind;
+	bool carrier;
+};
+
+static bool has_entry(const char *directory, const char *name, const char *entry)
+{
+	char path[PATH_MAX];
+
+	(void)snprintf(path, sizeof(path), "%s/%s/%s", directory, name, entry);
+	return access(path, F_OK) == 0;
+}
+
+/* Return 0 if the attribute cannot be read. */
+static unsigned long number_of(const char *directory, const char *name, const char *attribute)
+{
+	char text[16];
+
+	(void)file_read(text, sizeof(text), "%s/%s/%s", directory, name, attribute);
+	return strtoul(text, NULL, 10);
+}
+
+/* The two ends of a veth pair name each other in "iflink". */
+static bool has_local_peer(const char *directory, const char *name)
+{
+	const unsigned long own = number_of(directory, name, "ifindex"),
+			    peer = number_of(directory, name, "iflink");
+	DIR *all = own != peer ? opendir(directory) : NULL;
+	bool found = false;
+
+	if (!all)
+		return false;
+	for (const struct dirent *e; !found && (e = readdir(all));)
+		found = number_of(directory, e->d_name, "ifindex") == peer &&
+			number_of(directory, e->d_name, "iflink") == own;
+	(void)closedir(all);
+	return found;
+}
+
+/* A driver that does not track its state reports "unknown". */
+static bool is_up(const char *directory, const char *name)
+{
+	char state[16];
+
+	return !file_read(state, sizeof(state), "%s/%s/operstate", directory, name) ||
+	       strcmp(state, "up") == 0 || strcmp(state, "unknown") == 0;
+}
+
+static struct uplink uplink_of(const char *directory, const char *name, unsigned depth);
+
+/* Combine the uplinks of the interfaces directly below this one. */
+static struct uplink uplink_below(const char *directory, const char *name, unsigned depth)
+{
+	struct uplink best = { .kind = PORT_NONE };
+	char path[PATH_MAX];
+	DIR *entries;
+
+	(void)snprintf(path, sizeof(path), "%s/%s", directory, name);
+	entries = depth < STACK_DEPTH_MAX ? opendir(path) : NULL;
+	if (!entries)
+		return best;
+	for (const struct dirent *e; (e = readdir(entries));) {
+		struct uplink lower;
+
+		if (strncmp(e->d_name, LOWER_PREFIX, strlen(LOWER_PREFIX)) != 0)
+			continue;
+		lower = uplink_of(directory, e->d_name + strlen(LOWER_PREFIX), depth + 1);
+		if (lower.kind > best.kind || (lower.kind == best.kind && lower.carrier))
+			best = lower;
+	}
+	(void)closedir(entries);
+	return best;
+}
+
+static struct uplink uplink_of(const char *directory, const char *name, unsigned depth)
+{
+	const bool up = is_up(directory, name);
+	struct uplink below;
+
+	if (has_entry(directory, name, "device"))
+		return (struct uplink){ .kind = PORT_HARDWARE, .carrier = up };
+	below = uplink_below(directory, name, depth);
+	if (below.kind != PORT_NONE)
+		return (struct uplink){ .kind = below.kind, .carrier = up && below.carrier };
+	if (has_entry(directory, name, "tun_flags") || has_local_peer(directory, name))
+		return (struct uplink){ .kind = PORT_GUEST, .carrier = up };
+	return (struct uplink){ .kind = PORT_VIRTUAL, .carrier = up };
+}
+
+bool network_interface_has_carrier(const char *directory, const char *name)
+{
+	return uplink_of(directory, name, 0).carrier;
+}
+
+/* An IPv4 address may have a label such as "eth0:1" in place of the name of its interface. */
+static const char *interface_of(const struct ifaddrs *i, char ret_name[IF_NAMESIZE])
+{
+	(void)snprintf(ret_name, IF_NAMESIZE, "%.*s", (int)strcspn(i->ifa_name, ":"), i->ifa_name);
+	return ret_name;
+}
 
 static bool address_equal(const void *a, const void *b)
 {
@@ -23,6 +140,7 @@ static bool address_equal(const void *a, const void *b)
 
 int network_has_carrier(const struct sockaddr_storage *address)
 {
+	char name[IF_NAMESIZE];
 	struct ifaddrs *all;
 	bool found = false;
 
@@ -30,7 +148,8 @@ int network_has_carrier(const struct sockaddr_storage *address)
 		return -errno;
 	for (const struct ifaddrs *i = all; i; i = i->ifa_next) {
 		if (i->ifa_addr && address_equal(i->ifa_addr, address) &&
-		    (i->ifa_flags & IFF_RUNNING))
+		    (i->ifa_flags & IFF_RUNNING) &&
+		    network_interface_has_carrier("/sys/class/net", interface_of(i, name)))
 			found = true;
 	}
 	freeifaddrs(all);

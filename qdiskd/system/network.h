@@ -13,7 +13,20 @@
 #define NETWORK_GATEWAY_LEN (INET6_ADDRSTRLEN + 1 + IF_NAMESIZE)
 
 /**
- * Check whether an interface with this IPv4 or IPv6 address has carrier.
+ * Check whether an interface leads to a physical port that has carrier.
+ *
+ * The kernel reports carrier for a bridge as long as any port has it, even that of a guest. This
+ * function therefore follows bridges, bonds and VLANs down to their ports. If some of those are
+ * hardware, only they count. Otherwise, as in a container, all count except tap devices and veth
+ * pairs with both ends on this host. If only those are left, they count.
+ *
+ * @param directory  the list of interfaces in sysfs, normally /sys/class/net
+ * @return true if such a port and all interfaces above it are up, or if their state cannot be read
+ */
+bool network_interface_has_carrier(const char *directory, const char *name);
+
+/**
+ * Check whether an interface with this IPv4 or IPv6 address has carrier, as defined above.
  *
  * @return 1 if so; 0 if not, or if no interface has the address, as when a network manager has
  *         removed it after the loss of carrier; a negative errno if the interfaces cannot be listed

@@ -3,6 +3,7 @@
 #include "system/network.h"
 
 #include <arpa/inet.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "../test.h"
@@ -62,4 +63,60 @@ TEST(address_that_no_interface_has_lacks_carrier)
 {
 	is(carrier_of("127.0.0.1"), 1);
 	is(carrier_of("203.0.113.77"), 0);
+}
+
+/* Shell functions that describe interfaces as sysfs does. Each takes a name and a state. "stack"
+ * also takes the interfaces below, and "veth" its own index and that of its other end. */
+#define SYSFS_FUNCTIONS                                                      \
+	"link() { mkdir $1; echo $2 > $1/operstate; };"                      \
+	"nic() { link $1 $2; mkdir $1/device; };"                            \
+	"tap() { link $1 $2; : > $1/tun_flags; };"                           \
+	"veth() { link $1 $2; echo $3 > $1/ifindex; echo $4 > $1/iflink; };" \
+	"stack() { link $1 $2; n=$1; shift 2; for i; do ln -s ../$i $n/lower_$i; done; };"
+
+/* Return whether the interface "top" has carrier on a host that these commands describe. */
+static bool top_has_carrier(const char *commands)
+{
+	char directory[] = "/tmp/qdisk-sysfs-XXXXXX", script[1024];
+	bool carrier;
+
+	assert_non_null(mkdtemp(directory));
+	(void)snprintf(script, sizeof(script), "set -e; cd %s; " SYSFS_FUNCTIONS "%s", directory,
+		       commands);
+	is(system(script), 0);
+	carrier = network_interface_has_carrier(directory, "top");
+	(void)snprintf(script, sizeof(script), "rm -r %s", directory);
+	is(system(script), 0);
+	return carrier;
+}
+
+#define GUESTS "tap vm unknown; veth ct up 7 2; veth fw up 8 9; veth fwpeer up 9 8;"
+
+TEST(guests_do_not_give_carrier_to_a_bridge)
+{
+	assert_true(top_has_carrier(GUESTS "nic a up; stack top up vm ct fw a"));
+	assert_false(top_has_carrier(GUESTS "nic a down; stack top up vm ct fw a"));
+}
+
+TEST(bonds_and_vlans_are_followed_below_and_above_a_bridge)
+{
+	assert_true(top_has_carrier(GUESTS "nic a down; nic b up; stack bond up a b;"
+					   "stack br up bond vm ct; stack top up br"));
+	assert_false(top_has_carrier(GUESTS "nic a down; nic b down; stack bond down a b;"
+					    "stack br up bond vm ct; stack top up br"));
+	assert_false(top_has_carrier(GUESTS
+				     "nic a up; stack bond down a;"
+				     "stack vlan lowerlayerdown bond; stack top up vlan ct"));
+}
+
+TEST(veth_to_the_outside_is_the_physical_port_of_a_container)
+{
+	assert_true(top_has_carrier(GUESTS "veth a up 2 20; stack top up vm fw a"));
+	assert_false(top_has_carrier(GUESTS "veth a down 2 20; stack top up vm fw a"));
+}
+
+TEST(interface_without_physical_ports_keeps_its_own_carrier)
+{
+	assert_true(top_has_carrier("tap vpn unknown; stack top up vpn"));
+	assert_true(top_has_carrier("true"));
 }
