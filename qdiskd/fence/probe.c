@@ -174,14 +174,14 @@ enum fence_outcome fence_probe_network(struct fence_session *s)
 	int status;
 
 	if (all_links_lack_carrier(s->task.self_id))
-		(void)fence_probe_result(s, QD_EXT_NO_NETWORK, "no corosync link has carrier");
+		(void)fence_probe_result(s, QD_EXT_NO_CARRIER, "no corosync link has carrier");
 	if (!network_gateway(gateway))
 		return fence_probe_result(s, 0, "there is no default gateway");
 	status = ping_run(s, ping, s->task.base_timeout_ms);
 	if (status == 0)
 		return fence_probe_result(s, QD_EXT_KEEP_SERVICES, "the default gateway answers");
 	if (status == PING_NO_REPLY)
-		return fence_probe_result(s, QD_EXT_NO_NETWORK,
+		return fence_probe_result(s, QD_EXT_GATEWAY_SILENT,
 					  "the default gateway does not answer");
 	return fence_probe_result(s, 0, "ping has failed, so the default gateway was not tested");
 }

@@ -28,7 +28,8 @@ static bool probes_are_in_time(const struct sim_world *w)
 	       w->setup.token_ms + w->setup.consensus_ms >= 8 * w->setup.timings.interval_ms;
 }
 
-/* Return what the node's probes find. An isolated node has lost its carrier in half of the runs. */
+/* Return what the node's probes find. An isolated node has lost its carrier in half of the runs.
+ * In a quarter of the runs, the gateway ignores the pings of all nodes. */
 static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 {
 	const uint64_t bits = hash(w, n->id, 0);
@@ -41,9 +42,11 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	if (reaches || !w->setup.fencing || w->setup.poison_pill)
 		flags |= QD_EXT_CAN_FENCE;
 	if (!reaches && hash(w, 0, 1) % 2)
-		flags |= QD_EXT_NO_NETWORK;
-	if (reaches && hash(w, 0, 2) % 2)
-		flags |= QD_EXT_KEEP_SERVICES;
+		flags |= QD_EXT_NO_CARRIER;
+	if (hash(w, 0, 2) % 2)
+		flags |= reaches ? QD_EXT_KEEP_SERVICES : QD_EXT_GATEWAY_SILENT;
+	else if (hash(w, 0, 4) % 2)
+		flags |= QD_EXT_GATEWAY_SILENT;
 	if (active)
 		flags |= QD_EXT_ACTIVE;
 	if (active && bits / 4 % 2)
@@ -66,7 +69,7 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 		probe.results = findings(w, n);
 	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
 		probe.results |= QD_EXT_PROBE_RESULTS &
-				 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 8 + 14);
+				 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 11 + 14);
 	qd_engine_probed(&n->d.engine, probe);
 }
 
@@ -87,8 +90,9 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 		any |= QD_EXT_CAN_FENCE;
 	serves = (any & QD_EXT_SERVING) &&
 		 ((any & QD_EXT_KEEP_SERVICES) || !(any & QD_EXT_CAN_FENCE));
-	return (any & QD_EXT_CAN_FENCE ? 20000u : 0) + (all & QD_EXT_NO_NETWORK ? 0 : 10000u) +
-	       100 * nodes + (any & QD_EXT_ACTIVE ? 10u : 0) + serves;
+	return (any & QD_EXT_CAN_FENCE ? 40000u : 0) + (all & QD_EXT_NO_CARRIER ? 0 : 20000u) +
+	       (all & QD_EXT_GATEWAY_SILENT ? 0 : 10000u) + 100 * nodes +
+	       (any & QD_EXT_ACTIVE ? 10u : 0) + serves;
 }
 
 uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master)

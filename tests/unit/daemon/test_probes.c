@@ -99,7 +99,7 @@ TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
 	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
 	is(d.engine.probe.id, 1);
-	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_NETWORK);
+	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_CARRIER);
 	traffic_stalls();
 	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
 	is(d.engine.probe.id, 2);
@@ -111,9 +111,9 @@ TEST(failure_of_the_agent_replaces_the_reply_to_the_ping, setup)
 	traffic_stalls();
 	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers a ping");
 	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
-	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_NETWORK);
+	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_CARRIER);
 	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
-	is(d.engine.probe.results, QD_EXT_NO_NETWORK);
+	is(d.engine.probe.results, QD_EXT_NO_CARRIER);
 }
 
 TEST(logins_are_limited_while_the_network_is_unstable, setup)

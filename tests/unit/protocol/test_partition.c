@@ -114,14 +114,25 @@ TEST(incumbent_wins_a_tie)
 
 TEST(reaching_a_fence_device_outranks_the_network_and_pacemaker)
 {
-	is(winner_of_pair(SERVING | KEEP, FENCES | QD_EXT_NO_NETWORK), 2);
+	is(winner_of_pair(SERVING | KEEP, FENCES | QD_EXT_NO_CARRIER), 2);
 	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_FENCING);
-	is(winner_of_pair(FENCES | QD_EXT_NO_NETWORK, SERVING | KEEP), 1);
+	is(winner_of_pair(FENCES | QD_EXT_NO_CARRIER, SERVING | KEEP), 1);
 }
 
 TEST(working_network_outranks_pacemaker)
 {
-	is(winner_of_pair(FENCES | SERVING | KEEP | QD_EXT_NO_NETWORK, FENCES), 2);
+	is(winner_of_pair(FENCES | SERVING | KEEP | QD_EXT_NO_CARRIER, FENCES), 2);
+}
+
+TEST(missing_carrier_outweighs_a_silent_gateway)
+{
+	const uint32_t silent = FENCES | QD_EXT_GATEWAY_SILENT;
+
+	is(winner_of_pair(silent | QD_EXT_NO_CARRIER, silent), 2);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_CARRIER);
+	is(winner_of_pair(FENCES | KEEP | QD_EXT_NO_CARRIER, silent), 2);
+	is(winner_of_pair(silent | SERVING, FENCES), 2);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_GATEWAY);
 }
 
 TEST(node_in_standby_loses)
@@ -245,7 +256,7 @@ TEST(master_stays_after_failures_if_the_other_partition_cannot_fence_either, win
 
 TEST(running_services_are_not_given_up_for_a_partition_that_cannot_fence, winner)
 {
-	finds(1, SERVING | QD_EXT_NO_NETWORK | QD_EXT_FENCING_FAILS);
+	finds(1, SERVING | QD_EXT_NO_CARRIER | QD_EXT_FENCING_FAILS);
 	finds(2, ACTIVE);
 	cycles(5);
 	is(m.s.role, QD_STATE_MASTER);
