@@ -155,28 +155,53 @@ enum fence_outcome fence_probe_ping(struct fence_session *s)
 
 /* ---- The network ---- */
 
-static bool all_links_lack_carrier(uint32_t node_id)
-{
-	struct sockaddr_storage address[CS_LINKS_MAX];
-	const int count = cs_link_addresses(node_id, address);
+/* The addresses that show which networks the cluster uses. */
+struct cluster_addresses {
+	struct sockaddr_storage link[CS_LINKS_MAX]; /* this node's addresses in corosync */
+	int link_count;				    /* negative if they are unknown */
+	const struct cib *cib;			    /* has those of the services; may be NULL */
+};
 
-	for (int i = 0; i < count; i++) {
-		if (network_has_carrier(&address[i]) != 0)
+static bool all_links_lack_carrier(const struct cluster_addresses *a)
+{
+	for (int i = 0; i < a->link_count; i++) {
+		if (network_has_carrier(&a->link[i]) != 0)
 			return false;
 	}
-	return count > 0;
+	return a->link_count > 0;
+}
+
+/* A gateway on another network, such as one for management, shows nothing about the cluster's. */
+static bool cluster_uses(const char *interface, const void *arg)
+{
+	const struct cluster_addresses *a = arg;
+
+	for (int i = 0; i < a->link_count; i++) {
+		if (network_is_on_link(interface, &a->link[i]))
+			return true;
+	}
+	for (uint32_t i = 0; a->cib && i < a->cib->address_count; i++) {
+		if (network_is_on_link(interface, &a->cib->address[i]))
+			return true;
+	}
+	return false;
 }
 
 enum fence_outcome fence_probe_network(struct fence_session *s)
 {
 	char gateway[NETWORK_GATEWAY_LEN];
 	const struct runner_command ping = { .args = { "-nqc1", "-i0.2", "-w1", gateway } };
+	struct cluster_addresses addresses;
 	int status;
 
-	if (all_links_lack_carrier(s->task.self_id))
+	addresses.link_count = cs_link_addresses(s->task.self_id, addresses.link);
+	if (all_links_lack_carrier(&addresses))
 		(void)fence_probe_result(s, QD_EXT_NO_CARRIER, "no corosync link has carrier");
-	if (!network_gateway(gateway))
-		return fence_probe_result(s, 0, "there is no default gateway");
+	addresses.cib = fence_session_cib(s);
+	if (!network_gateway(cluster_uses, &addresses, gateway))
+		return fence_probe_result(
+			s, 0,
+			"there is no default gateway on a network of corosync or of the services");
 	status = ping_run(s, ping, s->task.base_timeout_ms);
 	if (status == 0)
 		return fence_probe_result(s, QD_EXT_KEEP_SERVICES, "the default gateway answers");

@@ -314,6 +314,7 @@ enum fence_outcome fence_probe_ping(struct fence_session *s);
 
 /**
  * Check the carrier of this node's corosync links, and ping its default gateway for up to a second.
+ * A gateway counts only on an interface whose subnets include a corosync link or a service address.
  */
 enum fence_outcome fence_probe_network(struct fence_session *s);
 

@@ -2,6 +2,7 @@
 /* Extract hints from Pacemaker's configuration. See cib.h. */
 #include "cib.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <regex.h>
 #include <stdio.h>
@@ -410,6 +411,38 @@ static bool devices_read(const struct clusterconf_element *top, struct cib *cib)
 
 /* ---- The document ---- */
 
+/* ---- The addresses of the services ---- */
+
+static bool address_parse(const char *text, struct sockaddr_storage *ret)
+{
+	struct sockaddr_in ipv4 = { .sin_family = AF_INET };
+	struct sockaddr_in6 ipv6 = { .sin6_family = AF_INET6 };
+
+	if (inet_pton(AF_INET, text, &ipv4.sin_addr) == 1)
+		memcpy(ret, &ipv4, sizeof(ipv4));
+	else if (inet_pton(AF_INET6, text, &ipv6.sin6_addr) == 1)
+		memcpy(ret, &ipv6, sizeof(ipv6));
+	else
+		return false;
+	return true;
+}
+
+static void addresses_read(const struct clusterconf_element *top, struct cib *cib)
+{
+	const struct clusterconf_element *resources = clusterconf_child(top, "resources");
+
+	for_each_below (e, resources, "primitive") {
+		const char *ip =
+			is_one_of(e, "type", "IPaddr IPaddr2") ? value_below(e, "ip") : NULL;
+
+		if (ip && cib->address_count < CIB_ADDRESSES_MAX &&
+		    address_parse(ip, &cib->address[cib->address_count]))
+			cib->address_count++;
+	}
+}
+
+/* ---- The document ---- */
+
 static int document_read(const char *file, const struct clusterconf_element *root, struct cib *ret,
 			 char *error, size_t error_size)
 {
@@ -420,6 +453,7 @@ static int document_read(const char *file, const struct clusterconf_element *roo
 	if (!top)
 		return root ? 0 : -EINVAL;
 	properties_read(top, ret);
+	addresses_read(top, ret);
 	if (levels_read(clusterconf_child(top, "fencing-topology"), ret)) {
 		nodes_read(top, ret);
 		if (devices_read(top, ret))

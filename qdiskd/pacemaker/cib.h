@@ -13,6 +13,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/socket.h>
 
 #include "qd_config.h"
 
@@ -21,9 +22,10 @@
 #define CIB_NAME "cib.xml"
 #define CIB_FILE CIB_DIR "/" CIB_NAME
 
-#define CIB_DEVICES_MAX 256u
-#define CIB_LEVELS_MAX	256u
-#define CIB_LEVEL_LEN	1024u /* bytes in the list of a level's devices, including the NUL */
+#define CIB_DEVICES_MAX	  256u
+#define CIB_ADDRESSES_MAX 256u
+#define CIB_LEVELS_MAX	  256u
+#define CIB_LEVEL_LEN	  1024u /* bytes in the list of a level's devices, including the NUL */
 
 /** A cluster node. The CIB keeps former nodes, so two entries may have the same ID. */
 struct cib_node {
@@ -86,6 +88,10 @@ struct cib {
 	struct cib_node node[QD_NODE_MAX];
 	struct cib_device device[CIB_DEVICES_MAX];
 	struct cib_level level[CIB_LEVELS_MAX];
+	/* The addresses of the services: the first CIB_ADDRESSES_MAX numeric values of the parameter
+	 * ip of IPaddr and IPaddr2 resources. */
+	uint32_t address_count;
+	struct sockaddr_storage address[CIB_ADDRESSES_MAX];
 };
 
 /**

@@ -156,36 +156,72 @@ int network_has_carrier(const struct sockaddr_storage *address)
 	return found;
 }
 
+static bool subnet_contains(const struct ifaddrs *i, const void *address)
+{
+	const void *own = i->ifa_addr, *mask = i->ifa_netmask;
+	const struct sockaddr_in *a4 = address, *own4 = own, *mask4 = mask;
+	const struct sockaddr_in6 *a6 = address, *own6 = own, *mask6 = mask;
+
+	if (!own || !mask || own4->sin_family != a4->sin_family)
+		return false;
+	if (a4->sin_family == AF_INET)
+		return !((a4->sin_addr.s_addr ^ own4->sin_addr.s_addr) & mask4->sin_addr.s_addr);
+	for (size_t at = 0; a4->sin_family == AF_INET6 && at < sizeof(a6->sin6_addr); at++) {
+		if ((a6->sin6_addr.s6_addr[at] ^ own6->sin6_addr.s6_addr[at]) &
+		    mask6->sin6_addr.s6_addr[at])
+			return false;
+	}
+	return a4->sin_family == AF_INET6;
+}
+
+bool network_is_on_link(const char *interface, const struct sockaddr_storage *address)
+{
+	char name[IF_NAMESIZE];
+	struct ifaddrs *all;
+	bool found = false;
+
+	if (getifaddrs(&all) != 0)
+		return false;
+	for (const struct ifaddrs *i = all; i; i = i->ifa_next)
+		found |= strcmp(interface_of(i, name), interface) == 0 &&
+			 subnet_contains(i, address);
+	freeifaddrs(all);
+	return found;
+}
+
+struct route {
+	char gateway[NETWORK_GATEWAY_LEN], interface[IF_NAMESIZE];
+	unsigned long metric;
+};
+
 /* Each parser returns true if the line is a default route that has a gateway. */
-typedef bool (*route_parser)(const char *line, char ret_gateway[NETWORK_GATEWAY_LEN],
-			     unsigned long *ret_metric);
+typedef bool (*route_parser)(const char *line, struct route *ret);
 
 /* The columns are interface, destination, gateway, flags, references, use, metric and mask. */
-static bool ipv4_route_parse(const char *line, char ret_gateway[NETWORK_GATEWAY_LEN],
-			     unsigned long *ret_metric)
+static bool ipv4_route_parse(const char *line, struct route *ret)
 {
 	char gateway[9], metric[11], mask[9];
 	struct in_addr address;
 
-	if (sscanf(line, "%*s %*s %8s %*s %*s %*s %10s %8s", gateway, metric, mask) != 3 ||
+	if (sscanf(line, "%15s %*s %8s %*s %*s %*s %10s %8s", ret->interface, gateway, metric,
+		   mask) != 4 ||
 	    strcmp(mask, "00000000") != 0)
 		return false;
 	address.s_addr = (uint32_t)strtoul(gateway, NULL, 16);
-	*ret_metric = strtoul(metric, NULL, 10);
+	ret->metric = strtoul(metric, NULL, 10);
 	return address.s_addr != 0 &&
-	       inet_ntop(AF_INET, &address, ret_gateway, NETWORK_GATEWAY_LEN);
+	       inet_ntop(AF_INET, &address, ret->gateway, NETWORK_GATEWAY_LEN);
 }
 
 /* The columns are destination and its length, source and its length, gateway, metric, references,
  * use, flags and interface. */
-static bool ipv6_route_parse(const char *line, char ret_gateway[NETWORK_GATEWAY_LEN],
-			     unsigned long *ret_metric)
+static bool ipv6_route_parse(const char *line, struct route *ret)
 {
-	char length[3], gateway[33], metric[9], interface[IF_NAMESIZE], text[INET6_ADDRSTRLEN];
+	char length[3], gateway[33], metric[9], text[INET6_ADDRSTRLEN];
 	struct in6_addr address;
 
 	if (sscanf(line, "%*s %2s %*s %*s %32s %8s %*s %*s %*s %15s", length, gateway, metric,
-		   interface) != 4 ||
+		   ret->interface) != 4 ||
 	    strcmp(length, "00") != 0 || strlen(gateway) != 2 * sizeof(address))
 		return false;
 	for (size_t i = 0; i < sizeof(address); i++) {
@@ -195,40 +231,45 @@ static bool ipv6_route_parse(const char *line, char ret_gateway[NETWORK_GATEWAY_
 	}
 	if (IN6_IS_ADDR_UNSPECIFIED(&address) || !inet_ntop(AF_INET6, &address, text, sizeof(text)))
 		return false;
-	*ret_metric = strtoul(metric, NULL, 16);
+	ret->metric = strtoul(metric, NULL, 16);
 	if (IN6_IS_ADDR_LINKLOCAL(&address))
-		(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "%s%%%s", text, interface);
+		(void)snprintf(ret->gateway, NETWORK_GATEWAY_LEN, "%s%%%s", text, ret->interface);
 	else
-		(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "%s", text);
+		(void)snprintf(ret->gateway, NETWORK_GATEWAY_LEN, "%s", text);
 	return true;
 }
 
-static bool table_search(FILE *table, route_parser parse, char ret_gateway[NETWORK_GATEWAY_LEN])
+static bool table_search(FILE *table, route_parser parse, network_filter_fn filter, const void *arg,
+			 char ret_gateway[NETWORK_GATEWAY_LEN])
 {
-	char line[256], gateway[NETWORK_GATEWAY_LEN];
-	unsigned long metric, lowest = 0;
+	char line[256];
+	struct route route;
+	unsigned long lowest = 0;
 	bool found = false;
 
 	while (table && fgets(line, sizeof(line), table)) {
-		if (!parse(line, gateway, &metric) || (found && metric >= lowest))
+		if (!parse(line, &route) || (found && route.metric >= lowest) ||
+		    !filter(route.interface, arg))
 			continue;
-		(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "%s", gateway);
-		lowest = metric;
+		(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "%s", route.gateway);
+		lowest = route.metric;
 		found = true;
 	}
 	return found;
 }
 
-bool network_gateway_read(FILE *ipv4, FILE *ipv6, char ret_gateway[NETWORK_GATEWAY_LEN])
+bool network_gateway_read(FILE *ipv4, FILE *ipv6, network_filter_fn filter, const void *arg,
+			  char ret_gateway[NETWORK_GATEWAY_LEN])
 {
-	return table_search(ipv4, ipv4_route_parse, ret_gateway) ||
-	       table_search(ipv6, ipv6_route_parse, ret_gateway);
+	return table_search(ipv4, ipv4_route_parse, filter, arg, ret_gateway) ||
+	       table_search(ipv6, ipv6_route_parse, filter, arg, ret_gateway);
 }
 
-bool network_gateway(char ret_gateway[NETWORK_GATEWAY_LEN])
+bool network_gateway(network_filter_fn filter, const void *arg,
+		     char ret_gateway[NETWORK_GATEWAY_LEN])
 {
 	FILE *ipv4 = fopen("/proc/net/route", "re"), *ipv6 = fopen("/proc/net/ipv6_route", "re");
-	const bool found = network_gateway_read(ipv4, ipv6, ret_gateway);
+	const bool found = network_gateway_read(ipv4, ipv6, filter, arg, ret_gateway);
 
 	if (ipv4)
 		(void)fclose(ipv4);

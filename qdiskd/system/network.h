@@ -33,16 +33,29 @@ bool network_interface_has_carrier(const char *directory, const char *name);
  */
 int network_has_carrier(const struct sockaddr_storage *address);
 
+/** Return true if the routes of the interface are of interest. `arg` is that of the search. */
+typedef bool (*network_filter_fn)(const char *interface, const void *arg);
+
 /**
- * Find the gateway of the default route with the lowest metric. IPv4 is preferred to IPv6.
+ * Check whether an IPv4 or IPv6 address is in one of the subnets of an interface.
+ *
+ * @return false if it is not, or if the interfaces cannot be listed
+ */
+bool network_is_on_link(const char *interface, const struct sockaddr_storage *address);
+
+/**
+ * Find the gateway of the default route with the lowest metric, among the routes whose interface
+ * passes `filter`. IPv4 is preferred to IPv6.
  *
  * @param ipv4, ipv6  streams in the formats of /proc/net/route and /proc/net/ipv6_route. Either may
  *                    be NULL. The caller closes them.
- * @return true if there is a default gateway
+ * @return true if there is such a gateway
  */
-bool network_gateway_read(FILE *ipv4, FILE *ipv6, char ret_gateway[NETWORK_GATEWAY_LEN]);
+bool network_gateway_read(FILE *ipv4, FILE *ipv6, network_filter_fn filter, const void *arg,
+			  char ret_gateway[NETWORK_GATEWAY_LEN]);
 
 /** Call network_gateway_read() on the kernel's routing tables. */
-bool network_gateway(char ret_gateway[NETWORK_GATEWAY_LEN]);
+bool network_gateway(network_filter_fn filter, const void *arg,
+		     char ret_gateway[NETWORK_GATEWAY_LEN]);
 
 #endif

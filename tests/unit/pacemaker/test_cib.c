@@ -233,3 +233,17 @@ TEST(oversized_cib_is_rejected)
 	has(error, "is larger than");
 	free(text);
 }
+
+#define ADDRESS(ip) \
+	"<primitive id='a' class='ocf' type='IPaddr2'>" SET(NVPAIR("ip", ip)) "</primitive>"
+
+TEST(service_addresses_exclude_those_of_fence_devices)
+{
+	parse_cib("",
+		  BMC(NVPAIR("ip", "192.0.2.9")) "<group id='g'>" ADDRESS(
+			  "2001:db8::1") "</group>" ADDRESS("name") ADDRESS("192.0.2.1"),
+		  "");
+	is(cib.address_count, 2);
+	is(cib.address[0].ss_family, AF_INET6);
+	is(cib.address[1].ss_family, AF_INET);
+}

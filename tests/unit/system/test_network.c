@@ -12,13 +12,18 @@
 #define IPV6_DEFAULT(gateway, metric) \
 	IPV6_ANY " 00 " IPV6_ANY " 00 " gateway " " metric " 1 0 3 eth1\n"
 
+static bool is_not_management(const char *interface, const void *arg)
+{
+	return strcmp(interface, arg) != 0;
+}
+
 /* Return the default gateway in these routing tables, or "" if there is none. */
 static const char *gateway_in(char *ipv4_text, char *ipv6_text)
 {
 	static char gateway[NETWORK_GATEWAY_LEN];
 	FILE *ipv4 = fmemopen(ipv4_text, strlen(ipv4_text), "r"),
 	     *ipv6 = fmemopen(ipv6_text, strlen(ipv6_text), "r");
-	const bool found = network_gateway_read(ipv4, ipv6, gateway);
+	const bool found = network_gateway_read(ipv4, ipv6, is_not_management, "mgmt", gateway);
 
 	is(fclose(ipv4), 0);
 	is(fclose(ipv6), 0);
@@ -39,6 +44,17 @@ TEST(default_route_with_the_lowest_metric_is_chosen)
 	assert_string_equal(gateway_in(ipv4, ipv6), "192.0.2.2");
 }
 
+TEST(gateway_on_an_interface_that_is_filtered_out_does_not_count)
+{
+	char ipv4[] = "mgmt\t00000000\t01010101\t0003\t0\t0\t100\t00000000\n"
+		      "eth0\t00000000\t02020202\t0003\t0\t0\t200\t00000000\n";
+	char ipv6[] = "\n";
+
+	assert_string_equal(gateway_in(ipv4, ipv6), "2.2.2.2");
+	*strchr(ipv4, '\n') = '\0';
+	assert_string_equal(gateway_in(ipv4, ipv6), "");
+}
+
 TEST(ipv6_gateway_is_used_without_an_ipv4_one)
 {
 	char header[] = "Iface\tDestination\n";
@@ -49,20 +65,27 @@ TEST(ipv6_gateway_is_used_without_an_ipv4_one)
 	assert_string_equal(gateway_in(header, unreachable), "");
 }
 
-static int carrier_of(const char *text)
+static const struct sockaddr_storage *address_of(const char *text)
 {
 	const struct sockaddr_in ipv4 = { .sin_family = AF_INET,
 					  .sin_addr.s_addr = inet_addr(text) };
-	struct sockaddr_storage address = { .ss_family = AF_UNSPEC };
+	static struct sockaddr_storage address = { .ss_family = AF_UNSPEC };
 
 	memcpy(&address, &ipv4, sizeof(ipv4));
-	return network_has_carrier(&address);
+	return &address;
+}
+
+TEST(address_is_on_link_only_in_a_subnet_of_that_interface)
+{
+	assert_true(network_is_on_link("lo", address_of("127.1.2.3")));
+	assert_false(network_is_on_link("lo", address_of("203.0.113.77")));
+	assert_false(network_is_on_link("absent", address_of("127.0.0.1")));
 }
 
 TEST(address_that_no_interface_has_lacks_carrier)
 {
-	is(carrier_of("127.0.0.1"), 1);
-	is(carrier_of("203.0.113.77"), 0);
+	is(network_has_carrier(address_of("127.0.0.1")), 1);
+	is(network_has_carrier(address_of("203.0.113.77")), 0);
 }
 
 /* Shell functions that describe interfaces as sysfs does. Each takes a name and a state. "stack"
