@@ -94,7 +94,7 @@ cman_tool_main := cman-shim/cman_tool/main.c
 fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-setup qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report qdisk-redact
+scripts := qdisk-setup qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report qdisk-redact
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))

@@ -204,7 +204,7 @@ enum fence_outcome fence_probe_network(struct fence_session *s)
 			"there is no default gateway on a network of corosync or of the services");
 	status = ping_run(s, ping, s->task.base_timeout_ms);
 	if (status == 0)
-		return fence_probe_result(s, QD_EXT_KEEP_SERVICES, "the default gateway answers");
+		return fence_probe_result(s, QD_EXT_GATEWAY_ANSWERS, "the default gateway answers");
 	if (status == PING_NO_REPLY)
 		return fence_probe_result(s, QD_EXT_GATEWAY_SILENT,
 					  "the default gateway does not answer");
@@ -213,9 +213,25 @@ enum fence_outcome fence_probe_network(struct fence_session *s)
 
 /* ---- Pacemaker ---- */
 
+static enum fence_outcome priority_probe(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+	int status;
+
+	if (!cib || !cib->compares_priorities)
+		return FENCE_SUCCEEDED;
+	status = pacemaker_top_priority(&s->runner, s->task.self_id, s->task.base_timeout_ms);
+	if (status == 0)
+		return fence_probe_result(s, QD_EXT_TOP_PRIORITY,
+					  "priority-fencing-delay favors this node");
+	if (status == PACEMAKER_NOT_FAVORED)
+		return fence_probe_result(s, 0, "priority-fencing-delay does not favor this node");
+	return fence_probe_result(
+		s, 0, "crm_simulate has failed, so the priority of this node is unknown");
+}
+
 enum fence_outcome fence_probe_pacemaker(struct fence_session *s)
 {
-	const struct cib *cib;
 	struct pacemaker_cluster cluster;
 	const struct pacemaker_nodes *nodes = &cluster.nodes;
 
@@ -223,14 +239,13 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s)
 		return FENCE_UNDEFINED;
 	if (!qd_has(nodes->online & ~nodes->standby, s->task.self_id))
 		return fence_probe_result(s, 0, "this node is in standby or offline in Pacemaker");
-	if (!qd_has(nodes->serving, s->task.self_id))
-		return fence_probe_result(s, QD_EXT_ACTIVE,
-					  "Pacemaker runs no service on this node");
-	cib = fence_session_cib(s);
-	return fence_probe_result(s,
-				  QD_EXT_ACTIVE | QD_EXT_SERVING |
-					  (cib && cib->favors_services ? QD_EXT_KEEP_SERVICES : 0u),
-				  "Pacemaker runs services on this node");
+	if (qd_has(nodes->serving, s->task.self_id))
+		(void)fence_probe_result(s, QD_EXT_ACTIVE | QD_EXT_SERVING,
+					 "Pacemaker runs services on this node");
+	else
+		(void)fence_probe_result(s, QD_EXT_ACTIVE,
+					 "Pacemaker runs no service on this node");
+	return priority_probe(s);
 }
 
 /* Pacemaker retries each device within an operation, which can take a minute. One failed operation

@@ -318,7 +318,8 @@ enum fence_outcome fence_probe_ping(struct fence_session *s);
  */
 enum fence_outcome fence_probe_network(struct fence_session *s);
 
-/** Check whether this node is active in Pacemaker, and whether it runs services. */
+/** Check whether this node is active in Pacemaker, whether it runs services, and whether
+ * priority-fencing-delay favors it. */
 enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 
 /** Check whether Pacemaker has tried and failed to fence the task's node. */

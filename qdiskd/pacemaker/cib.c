@@ -168,8 +168,8 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 		cib->have_watchdog &&
 		longest_ms(options, "stonith-watchdog-timeout fencing-watchdog-timeout") > 0;
 	cib->delayed_by_priority = longest_ms(options, "priority-fencing-delay") > 0;
-	cib->favors_services = cib->delayed_by_priority ||
-			       longest_ms(options, "qdisk-saved-priority-fencing-delay") > 0;
+	cib->compares_priorities = cib->delayed_by_priority ||
+				   longest_ms(options, "qdisk-saved-priority-fencing-delay") > 0;
 	cib->timeout_ms = longest_ms(
 		top, "stonith-timeout fencing-timeout pcmk_reboot_timeout pcmk_off_timeout");
 }

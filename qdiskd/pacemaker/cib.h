@@ -78,10 +78,10 @@ struct cib {
 	bool have_watchdog;	  /* sbd is in use */
 	bool watchdog_fences;	  /* sbd is in use, and stonith-watchdog-timeout is not zero */
 	bool delayed_by_priority; /* priority-fencing-delay is not zero */
-	/* The administrator prefers the node that runs the services: priority-fencing-delay or
+	/* The administrator prefers the node with the top priority: priority-fencing-delay or
 	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add-disk' moves the first property
 	 * to the second, which Pacemaker ignores. */
-	bool favors_services;
+	bool compares_priorities;
 	uint32_t timeout_ms; /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */
 	uint32_t digest;     /* changes when a device, its location or a level is changed */
 	uint32_t node_count, device_count, level_count;

@@ -109,6 +109,19 @@ void pacemaker_query_start(struct runner *r, const char *device, const char *nod
 	runner_job_start(r, job, what);
 }
 
+int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms)
+{
+	char program[QD_PATH_LEN], id[sizeof("4294967295")];
+	const struct runner_command what = { .agent = libexec_path("qdisk-top-priority", program)
+							      ? program
+							      : NULL,
+					     .args = { id } };
+	struct runner_job job = { .output = NULL };
+
+	(void)snprintf(id, sizeof(id), "%u", node_id);
+	return run(r, &job, what, limit_ms);
+}
+
 /* The fencing history is excluded, so that a fencer that hangs does not hold up the answer. */
 int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
 			    struct pacemaker_cluster *ret)

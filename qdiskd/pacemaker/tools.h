@@ -69,6 +69,16 @@ void pacemaker_query_start(struct runner *r, const char *device, const char *nod
 /** The time that a tool may take in addition to the timeout that the fencer applies. */
 #define PACEMAKER_TOOL_MARGIN_MS 3000u
 
+/** The exit status of qdisk-top-priority for a node that is not favored. */
+#define PACEMAKER_NOT_FAVORED 3
+
+/**
+ * Ask Pacemaker's scheduler whether priority-fencing-delay, or its saved value, favors a node.
+ *
+ * @return 0 if so; PACEMAKER_NOT_FAVORED if not; any other value if the answer is unknown
+ */
+int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms);
+
 /** Read the cluster's state from crm_mon. `cib` is as for pacemaker_cluster_read(). */
 int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
 			    struct pacemaker_cluster *ret);

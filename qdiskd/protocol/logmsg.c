@@ -186,6 +186,7 @@ static const char *criterion_text(uint64_t criterion)
 		[QD_BY_GATEWAY] = "has not lost its gateway",
 		[QD_BY_VOTES] = "has more votes",
 		[QD_BY_PACEMAKER] = "is active in Pacemaker",
+		[QD_BY_PRIORITY] = "has the highest priority in Pacemaker",
 		[QD_BY_SERVICES] = "runs the services",
 	};
 

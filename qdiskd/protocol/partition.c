@@ -171,15 +171,23 @@ static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask 
 /* Return true if the partition runs services that should stay there.
  *
  * A node that runs the services and can fence may still be cut off from its clients, if it reaches
- * the fence devices over another network. Its services therefore count only if it sets
- * QD_EXT_KEEP_SERVICES, because its gateway answers or the administrator prefers it. If the
- * partition cannot fence, they always count: this criterion is reached only if the other partition
+ * the fence devices over another network. Its services therefore count only if its gateway answers.
+ * If the partition cannot fence, they always count: this criterion is reached only if the other partition
  * cannot fence either, and so could not take them over. */
 static bool keeps_services(const struct qd_state *s, qd_mask running, bool can_fence)
 {
 	const qd_mask serving = nodes_with(s, running, QD_EXT_SERVING);
 
-	return can_fence ? nodes_with(s, serving, QD_EXT_KEEP_SERVICES) != 0 : serving != 0;
+	return can_fence ? nodes_with(s, serving, QD_EXT_GATEWAY_ANSWERS) != 0 : serving != 0;
+}
+
+/* Return true if priority-fencing-delay favors a node of the partition. Fence devices and unpromoted
+ * clones have priorities too, so the node may run no service. Its partition must then be able to
+ * fence, or its victory would stop services that it cannot take over. */
+static bool has_top_priority(const struct qd_state *s, qd_mask running, bool can_fence)
+{
+	return nodes_with(s, running, QD_EXT_TOP_PRIORITY) &&
+	       (can_fence || nodes_with(s, running, QD_EXT_SERVING));
 }
 
 /* The value of a partition by each criterion, at [enum qd_criterion]. More is better. */
@@ -201,6 +209,7 @@ static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 		[QD_BY_GATEWAY] = nodes_with(s, running, QD_EXT_GATEWAY_SILENT) != running,
 		[QD_BY_VOTES] = votes,
 		[QD_BY_PACEMAKER] = nodes_with(s, running, QD_EXT_ACTIVE) != 0,
+		[QD_BY_PRIORITY] = has_top_priority(s, running, can_fence),
 		[QD_BY_SERVICES] = keeps_services(s, running, can_fence),
 	} };
 }

@@ -44,13 +44,15 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	if (!reaches && hash(w, 0, 1) % 2)
 		flags |= QD_EXT_NO_CARRIER;
 	if (hash(w, 0, 2) % 2)
-		flags |= reaches ? QD_EXT_KEEP_SERVICES : QD_EXT_GATEWAY_SILENT;
+		flags |= reaches ? QD_EXT_GATEWAY_ANSWERS : QD_EXT_GATEWAY_SILENT;
 	else if (hash(w, 0, 4) % 2)
 		flags |= QD_EXT_GATEWAY_SILENT;
 	if (active)
 		flags |= QD_EXT_ACTIVE;
 	if (active && bits / 4 % 2)
 		flags |= QD_EXT_SERVING;
+	if (active && bits / 8 % 4 == 0)
+		flags |= QD_EXT_TOP_PRIORITY;
 	return flags;
 }
 
@@ -77,7 +79,7 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 static uint32_t merit(const struct sim_world *w, uint32_t group)
 {
 	uint32_t nodes = 0, any = 0, all = UINT32_MAX;
-	bool serves;
+	bool serves, favored;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		if (w->node[i].group != group)
@@ -88,11 +90,12 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 	}
 	if (2 * nodes > w->setup.nodes)
 		any |= QD_EXT_CAN_FENCE;
+	favored = (any & QD_EXT_TOP_PRIORITY) && (any & (QD_EXT_CAN_FENCE | QD_EXT_SERVING));
 	serves = (any & QD_EXT_SERVING) &&
-		 ((any & QD_EXT_KEEP_SERVICES) || !(any & QD_EXT_CAN_FENCE));
+		 ((any & QD_EXT_GATEWAY_ANSWERS) || !(any & QD_EXT_CAN_FENCE));
 	return (any & QD_EXT_CAN_FENCE ? 40000u : 0) + (all & QD_EXT_NO_CARRIER ? 0 : 20000u) +
 	       (all & QD_EXT_GATEWAY_SILENT ? 0 : 10000u) + 100 * nodes +
-	       (any & QD_EXT_ACTIVE ? 10u : 0) + serves;
+	       (any & QD_EXT_ACTIVE ? 10u : 0) + (favored ? 2u : 0) + serves;
 }
 
 uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master)

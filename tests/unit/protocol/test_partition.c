@@ -6,7 +6,7 @@
 #define FENCES	QD_EXT_CAN_FENCE
 #define ACTIVE	QD_EXT_ACTIVE
 #define SERVING (QD_EXT_ACTIVE | QD_EXT_SERVING)
-#define KEEP	QD_EXT_KEEP_SERVICES
+#define KEEP	QD_EXT_GATEWAY_ANSWERS
 
 /* Node 1 is the master of `nodes` nodes. */
 static void master_of(uint32_t nodes)
@@ -140,7 +140,22 @@ TEST(node_in_standby_loses)
 	is(winner_of_pair(FENCES, FENCES | ACTIVE), 2);
 }
 
-TEST(services_decide_only_with_keep_flag_or_if_they_cannot_move)
+TEST(top_priority_outranks_the_services_but_not_the_network)
+{
+	const uint32_t top = FENCES | SERVING | QD_EXT_TOP_PRIORITY;
+
+	is(winner_of_pair(FENCES | SERVING | KEEP, top), 2);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_PRIORITY);
+	is(winner_of_pair(FENCES | ACTIVE, top | QD_EXT_GATEWAY_SILENT), 1);
+}
+
+TEST(top_priority_does_not_stop_services_that_cannot_move)
+{
+	is(winner_of_pair(ACTIVE | QD_EXT_TOP_PRIORITY, SERVING), 2);
+	is(winner_of_pair(SERVING, SERVING | QD_EXT_TOP_PRIORITY), 2);
+}
+
+TEST(services_decide_only_if_the_gateway_answers_or_if_they_cannot_move)
 {
 	is(winner_of_pair(FENCES | ACTIVE, FENCES | SERVING), 1);
 	is(winner_of_pair(FENCES | ACTIVE | KEEP, FENCES | SERVING | KEEP), 2);
