@@ -305,3 +305,53 @@ prepare_power_with_broken_bmc() {
 	status_warns "$(another_node "$1")"
 }
 fault_power_with_broken_bmc() { fault_power "$1"; }
+
+# ---- Misleading evidence for the ranking of partitions ----
+
+SPECIAL_CASES+=" cable_of_bridge:1:2:2:fast cable_with_silent_gateway:1:2:2:fast
+	service_port_with_management_gateway:2:2:2:fast cluster_traffic_with_priority:1:2:2:fast"
+
+# As cluster_cable, but the node's address is on a bridge with a guest, which keeps its carrier.
+prepare_cable_of_bridge() {
+	second_network
+	node_exec "$1" ip -batch - <<-END
+		link add vmbr0 address $(node_exec "$1" cat /sys/class/net/eth0/address) up type bridge
+		link add port0 up master vmbr0 type veth peer name guest0
+		link set guest0 up
+		address add $RIG_NET.$1/24 dev vmbr0
+		link set eth0 master vmbr0
+		address flush dev eth0
+	END
+}
+fault_cable_of_bridge() {
+	fault_cable "$1" && [ "$(node_exec "$1" cat /sys/class/net/vmbr0/carrier)" = 1 ]
+}
+
+# As cluster_cable, and the default gateway answers the pings of no node.
+prepare_cable_with_silent_gateway() {
+	local n
+	second_network
+	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.252" dev eth0; done
+}
+fault_cable_with_silent_gateway() { fault_cable "$1" && unreachable "$(another_node "$1")" 252; }
+
+# As service_port, and the node still reaches a default gateway on the network of the BMCs.
+prepare_service_port_with_management_gateway() {
+	local n
+	second_network
+	in_switch ip addr add "$RIG_NET.126/24" dev br0
+	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.126" dev eth1; done
+}
+fault_service_port_with_management_gateway() { fault_port "$1" && ! unreachable "$1" 126; }
+
+# As cluster_traffic, but the node runs a resource too. Pacemaker favors the node with the web
+# service, which has the higher priority.
+prepare_cluster_traffic_with_priority() {
+	property_set priority-fencing-delay 15s
+	node_exec 1 cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
+		<resources>$(primitive spare ocf:pacemaker:Dummy meta_priority=1)</resources>
+		<constraints>$(prefers spare "$1")</constraints></configuration>"
+	pacemaker_is_idle
+	node_exec 1 crm_resource --resource spare --locate | grep -qw "n$1"
+}
+fault_cluster_traffic_with_priority() { fault_cluster_traffic "$1"; }
