@@ -82,12 +82,20 @@ static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarn
 						     : d->pacemaker.survey.action_off;
 }
 
+/* In outage mode, the other partition may have quorum too. */
+static bool dropped_by_quorum(const struct qd_state *s, uint32_t node_id)
+{
+	return qd_fences_with_quorum(s) && !qd_in_outage_mode(s) && !qd_has(s->cs.members, node_id);
+}
+
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
 					 .since_s = d->fencing.heartbeats.heartbeat_s[node_id - 1],
 					 .leave_off = leaves_off(d, node_id, incarnation),
-					 .has_quorum = qd_fences_with_quorum(&d->engine.state) };
+					 .has_quorum = qd_fences_with_quorum(&d->engine.state),
+					 .dropped_by_quorum =
+						 dropped_by_quorum(&d->engine.state, node_id) };
 
 	d->fencing.running[node_id - 1] = incarnation;
 	d->fencing.returns.started_in[node_id - 1] = d->engine.state.cs.membership_count;

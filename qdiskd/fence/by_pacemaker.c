@@ -20,6 +20,10 @@
 /* The pause between two reads of the history while an operation is pending. */
 #define PENDING_POLL_MS 200
 
+/* How long Pacemaker's controller may take to request a fencing itself. It has to elect a DC, and
+ * sleeps for a second, sometimes twice, before it runs the scheduler. */
+#define CONTROLLER_WAIT_MS 3000u
+
 /* ---- What Pacemaker's success proves ---- */
 
 /* A fence_qdisk device stands for the node's methods in cluster.conf. If there are none, it can only
@@ -260,6 +264,36 @@ static enum fence_outcome absence_outcome(struct fence_session *s, int code)
 	return stopped && access(s->task.cib_path, F_OK) == 0 ? FENCE_FAILED : FENCE_UNDEFINED;
 }
 
+/* Return true if Pacemaker's controller is about to request the fencing, and nothing is gained by
+ * asking before it. If Pacemaker ignores quorum, the other partition fences too, so the early request
+ * wins the race. priority-fencing-delay delays only the controller's requests. Without the time of
+ * the last heartbeat, the controller's success would not count. */
+static bool controller_will_request(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+
+	if (!s->task.dropped_by_quorum || !s->task.since_s || !cib)
+		return false;
+	return !cib->fencing_disabled && !cib->maintenance_mode && !cib->quorum_ignored &&
+	       !cib->delayed_by_priority;
+}
+
+/* Read the history until it shows an operation, or CONTROLLER_WAIT_MS have passed.
+ *
+ * The success of any other client's request makes the controller abort its transition, and usually
+ * sleep for a second before it calculates the next one. After its own request, the controller starts
+ * the services at once. */
+static void controller_wait(struct fence_session *s, struct pacemaker_history *history)
+{
+	const uint64_t end_ms = clock_now_ms() + CONTROLLER_WAIT_MS;
+
+	while (!history->pending && !history->fenced && !history->failures &&
+	       clock_now_ms() < end_ms) {
+		clock_pause(PENDING_POLL_MS);
+		(void)history_read(s, s->task.base_timeout_ms, history); /* empty after an error */
+	}
+}
+
 /* Reading the history also fails at once if Pacemaker is not running, whereas a request fails only
  * after 18 s. If a pending operation fails, the daemon decides again whether it may still fence. */
 enum fence_outcome fence_pacemaker_request(struct fence_session *s)
@@ -270,6 +304,8 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 
 	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
 		return absence_outcome(s, code);
+	if (controller_will_request(s))
+		controller_wait(s, &history);
 	if (history.fenced)
 		return history_outcome(s, &history);
 	if (history.pending)

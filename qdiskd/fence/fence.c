@@ -131,6 +131,7 @@ static bool stage_start(struct fence_job *job, uint64_t now_ms)
 	task.since_s = job->since_s;
 	task.leave_off = job->leave_off;
 	task.has_quorum = job->has_quorum;
+	task.dropped_by_quorum = job->dropped_by_quorum;
 	job->agent[0] = '\0';
 	rc = fence_helper_start(&job->helper, job->fence->runner, tasks[job->stage], &task, now_ms);
 	if (rc != 0)
@@ -241,6 +242,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 		.node_id = node_id,
 		.leave_off = seen && seen->leave_off,
 		.has_quorum = seen && seen->has_quorum,
+		.dropped_by_quorum = seen && seen->dropped_by_quorum,
 		.since_s = seen ? seen->since_s : 0
 	};
 	victim = qd_config_node_of(f->defaults.config, node_id);

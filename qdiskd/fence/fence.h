@@ -50,6 +50,7 @@ struct fence_job {
 	uint64_t since_s;	      /* wall clock at the node's last heartbeat; 0 if unknown */
 	uint64_t started_ms;	      /* CLOCK_BOOTTIME */
 	bool leave_off, has_quorum;   /* see struct fence_seen */
+	bool dropped_by_quorum;	      /* likewise */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
 	bool awaited;		      /* Pacemaker is waiting for it; see fence_awaited() */
@@ -137,6 +138,9 @@ struct fence_seen {
 	uint64_t since_s; /* wall clock at its last heartbeat; 0 if unknown */
 	bool leave_off;	  /* Pacemaker wants it turned off instead of rebooted */
 	bool has_quorum;  /* see qd_fences_with_quorum() */
+	/* Corosync has dropped the node, and the quorum disk has given quorum to this partition
+	 * alone. Pacemaker then fences the node of its own accord. */
+	bool dropped_by_quorum;
 };
 
 /**

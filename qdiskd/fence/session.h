@@ -238,6 +238,7 @@ enum fence_outcome fence_pacemaker_wait(struct fence_session *s);
 
 /**
  * Have Pacemaker fence the task's node, unless it is doing so or has done so since task.since_s.
+ * With task.dropped_by_quorum, first give Pacemaker's controller up to 3 s to request that itself.
  *
  * @return an outcome that counts as fenced; FENCE_FAILED; FENCE_UNDEFINED if the cluster does not use
  *         Pacemaker

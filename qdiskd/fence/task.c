@@ -94,6 +94,8 @@ static char *task_describe(const struct fence_task *task)
 		(void)fputs("leave-off\n", out);
 	if (task->has_quorum)
 		(void)fputs("has-quorum\n", out);
+	if (task->dropped_by_quorum)
+		(void)fputs("dropped-by-quorum\n", out);
 	node_write(out, task->config, task->node_id);
 	if (task->self_id != task->node_id)
 		node_write(out, task->config, task->self_id);
@@ -177,6 +179,8 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->leave_off = true;
 	else if (strcmp(key, "has-quorum") == 0)
 		task->has_quorum = true;
+	else if (strcmp(key, "dropped-by-quorum") == 0)
+		task->dropped_by_quorum = true;
 	else if (strcmp(key, "timeout") == 0)
 		task->base_timeout_ms = (uint32_t)strtoul(value, NULL, 10);
 	else if (strcmp(key, "cib") == 0)

@@ -97,6 +97,7 @@ struct fence_task {
 	uint64_t since_s;	   /* wall clock at the node's last heartbeat; 0 if unknown */
 	bool leave_off;		   /* turn the node off instead of rebooting it */
 	bool has_quorum;	   /* see qd_fences_with_quorum() */
+	bool dropped_by_quorum;	   /* see struct fence_seen */
 	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
 	const char *cib_path;	   /* CIB_FILE; another file in tests */
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */

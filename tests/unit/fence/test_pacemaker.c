@@ -10,7 +10,8 @@
 /*
  * The fake stonith_admin. It appends its arguments to the file "calls" and prints the file "xml" as
  * the fencing history. If the file "absent" exists, the history query fails as if Pacemaker were
- * not running. A reboot blocks while the file "slow" exists.
+ * not running. A reboot blocks while the file "slow" exists. The file "xml.next" becomes the history
+ * after the next query.
  */
 static const char stonith_script[] =
 	"#!/bin/sh\n"
@@ -18,6 +19,7 @@ static const char stonith_script[] =
 	"echo \"$*\" >>calls\n"
 	"case $* in\n"
 	"*--output-as=xml*) echo '<pacemaker-result><list>'; cat xml; echo '</list></pacemaker-result>'\n"
+	"  [ ! -e xml.next ] || mv xml.next xml\n"
 	"  [ ! -e absent ] || exit 102;;\n"
 	"*--reboot*) while [ -e slow ]; do sleep 0.05; done;;\n"
 	"esac\n";
@@ -120,6 +122,43 @@ CASE(no_request_is_sent_after_the_operation_is_dropped, setup, waits_for(PENDING
 CASE(operation_that_stays_pending_for_good_does_not_prevent_fencing, setup,
      fence.defaults.base_timeout_ms = 2000, waits_for(PENDING), ends(QD_FENCE_SUCCESS),
      has(calls(), "--reboot"))
+
+/* Start to fence node 2 from the quorate partition. If `controller_requests`, the controller's
+ * operation appears just after qdiskd has found the history empty. */
+static void begin_dropped(bool controller_requests, uint64_t since_s)
+{
+	const struct fence_seen seen = {
+		.name = "n2", .since_s = since_s, .has_quorum = true, .dropped_by_quorum = true
+	};
+
+	if (controller_requests)
+		file("xml.next", 0644, PENDING);
+	is(fence_start(&fence, 2, &seen), 0);
+}
+
+/* Check that qdiskd does not wait for the controller in a cluster with these properties. */
+static void requests_at_once(const char *properties, uint64_t since_s)
+{
+	cib_write(properties, DEVICE("f", "fence_test", ""));
+	begin_dropped(true, since_s);
+	ends(QD_FENCE_SUCCESS);
+	has(calls(), "--reboot");
+	lacks(notes, "already fencing");
+}
+
+CASE(dropped_node_is_left_to_the_controller, setup, begin_dropped(true, (uint64_t)time(NULL) - 3),
+     noted("Pacemaker is already fencing the node"), done_ago(REBOOT, 0), ends(QD_FENCE_SUCCESS),
+     lacks(calls(), "--reboot"))
+CASE(request_is_sent_if_the_controller_sends_none, setup,
+     begin_dropped(false, (uint64_t)time(NULL) - 3), ends(QD_FENCE_SUCCESS),
+     has(calls(), "--reboot"))
+CASE(member_is_not_left_to_the_controller, setup, file("xml.next", 0644, PENDING), begin(3),
+     ends(QD_FENCE_SUCCESS), has(calls(), "--reboot"), lacks(notes, "already fencing"))
+CASE(controller_is_not_waited_for_if_pacemaker_ignores_quorum, setup,
+     requests_at_once(NVPAIR("no-quorum-policy", "ignore"), (uint64_t)time(NULL) - 3))
+CASE(controller_is_not_waited_for_if_priorities_delay_it, setup,
+     requests_at_once(NVPAIR("priority-fencing-delay", "15s"), (uint64_t)time(NULL) - 3))
+CASE(controller_is_not_waited_for_if_no_heartbeat_was_seen, setup, requests_at_once("", 0))
 
 CASE(own_request_turns_the_node_off_if_pacemaker_wants_that, setup,
      is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .leave_off = true }), 0),
