@@ -207,18 +207,21 @@ define demo_failover
 endef
 
 # Benchmarks against other quorum solutions. Finished results are kept in build/bench and are not
-# measured again; remove that directory to start over.
+# measured again; remove that directory to start over. BENCH=quick always starts over.
 .PHONY: bench
 bench: all $(rig_programs:%=$T/rig/%)
 	$(call parts,bench,$(BENCH))
-define compare
+define bench_main
 	$(Q)tests/lib/tools/packages.sh --bench
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh 7 $(1)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh 7 power fast cable pause cost
 	$(Q)tests/bench/report.sh $B/bench tests/bench
 endef
-main_benchmarks := power fast locked short_power short_fast short_locked tuned survivor outage cable everyday cost
-bench_main = $(call compare,$(main_benchmarks))
-bench_full = $(call compare,$(main_benchmarks) follower overload ticks split many)
+define bench_quick
+	$(Q)$(as_root) rm -rf $B/bench-quick
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_CELLS=$(CURDIR)/$B/bench-quick BENCH_PARALLEL=1 BENCH_SECONDS=600 \
+		BENCH_PEERS="qdisk qdisk_fast two_node two_node_delay" tests/bench/bench.sh 5 fast power cable pause
+	$(Q)tests/bench/report.sh $B/bench-quick tests/bench
+endef
 define bench_cycle
 	$(Q)$(build) $(helpers) $T/sim
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/cycle.sh
@@ -354,7 +357,7 @@ help:
 	@echo '  demo            show node failures and a network partition on three corosync nodes'
 	@echo '                  DEMO=failover shows the downtime of a web server under Pacemaker instead'
 	@echo '  bench           compare failover times and cost with two_node, qnetd, sbd and fencing alone; two hours'
-	@echo '                  BENCH=full runs all benchmarks; BENCH=cycle measures the cost of a cycle'
+	@echo '                  BENCH=quick compares with two_node in eleven minutes; BENCH=cycle measures the cost of a cycle'
 	@echo
 	@echo 'Test (see tests/README):'
 	@echo '  check           install missing packages and run the main tests; five minutes'

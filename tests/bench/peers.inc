@@ -1,13 +1,12 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2034,SC2317	# bench.sh uses these variables and functions
-# peers.inc: the solutions that bench.sh compares. Each peer_NAME function sets up two nodes with
-# Pacemaker, a service that prefers node $SERVICE, and one kind of split-brain protection. Settings stay at
-# their defaults unless the solution's manual says otherwise. $TOKEN and $CONSENSUS are corosync's
-# timeouts; the latter is empty for the default. If $TUNED is set, the solution's own timeouts are
-# shortened as well.
+# peers.inc: the configurations that bench.sh compares. Each peer_NAME function starts two nodes with
+# Pacemaker, a service that prefers n1, and one kind of split-brain protection. All have corosync's
+# default token of 3000 ms. Other settings stay at their defaults too, unless the solution's manual
+# says otherwise.
 
-PEERS=(qdisk two_node qnetd sbd fencing)
+PEERS=(qdisk qdisk_fast two_node two_node_delay qnetd sbd fencing)
 ARBITER=$RIG_NET.254
 
 service_primitive() { primitive service ocf:heartbeat:Dummy state=/run/service.state monitor=2; }
@@ -17,17 +16,29 @@ service_configure() {
 	{
 		cat
 		service_primitive
-		prefers service "$SERVICE"
+		prefers service 1
 	} | pacemaker_configure stonith-timeout=60s "$@"
 }
 
 # without_disk [key=value...]: start a rig whose corosync has no quorum device.
 without_disk() {
 	local n
-	rig_start 2 token="$TOKEN" consensus="$CONSENSUS" model=none expected=2 fence=none "$@"
+	rig_start 2 token=3000 model=none expected=2 fence=none "$@"
 
-	# An agent whose "on" action is automatic is treated as a fabric fence agent.
-	[ -z "$LOCKS" ] || for n in 1 2; do node_exec $n sed -i 's/"on" automatic="0"/"on" automatic="1"/' /usr/sbin/fence_rig; done
+	# Like a real fence device, the rig's does not answer a node whose cable is pulled.
+	for n in 1 2; do
+		node_exec $n sed -i "s#^ask() {#& [ ! -e $RIG_ST/n$n/unplugged ] || { sleep 20; echo error; return; };#" /usr/sbin/fence_rig
+	done
+}
+
+n1_is_dc() { crm_mon_of 1 | grep -q 'Current DC: n1 '; }
+
+# Start Pacemaker so that n1 becomes the DC, as it does with 'qdisk-tool setup'. A failover takes
+# longer if the DC fails, so leaving this to chance would favor the other peers.
+pacemaker_start_in_order() {
+	pacemaker_start 1
+	await 30 n1_is_dc
+	pacemaker_start 2
 }
 
 # first_election_shorten NODE: let a new Pacemaker elect its first DC after 2 s instead of 20 s, as it
@@ -39,9 +50,8 @@ first_election_shorten() {
 	program_wrap "$1" pacemakerd "[ \$# != 0 ] || install -o hacluster -g haclient -m 600 $RIG_ST/first-cib.xml /var/lib/pacemaker/cib/cib.xml"
 }
 
-# The cluster is made by the real 'qdisk-tool setup' and 'qdisk-tool join'. Node $MASTER runs setup,
-# and becomes the master. $TUNED selects a token of 1000 ms. Another token timeout or a consensus timeout is
-# then set as an administrator would set it, in corosync.conf.
+# The cluster is made by the real 'qdisk-tool setup' and 'qdisk-tool join'. n1 runs setup, and
+# becomes the master.
 peer_qdisk() {
 	local n options=()
 	without_disk lun=faulty
@@ -50,57 +60,58 @@ peer_qdisk() {
 		first_election_shorten $n
 		options+=(--node "n$n $RIG_NET.$n" --fence "n$n fence_rig sock=$RIG_ST/power.sock port=n$n")
 	done
-	TRANSPORT=knet cluster_set_up "$MASTER" "${options[@]}" ${TUNED:+--token 1000}
-	resources_add "$(service_primitive | tr -d '\n')" "$(prefers service "$SERVICE")"
-	if [ -n "$CONSENSUS" ] || [ "$TOKEN" -gt 3000 ]; then qdisk_totem_set; fi
-	for n in 1 2; do await 60 status_is $n '"\(.master) \(.safe)"' "$MASTER true"; done
+	TRANSPORT=knet cluster_set_up 1 "${options[@]}"
+	resources_add "$(service_primitive | tr -d '\n')" "$(prefers service 1)"
+	for n in 1 2; do await 60 status_is $n '"\(.master) \(.safe)"' "1 true"; done
 }
 
-# qdiskd keeps its interval while the device's timeouts fit it, so those change with the token.
-qdisk_totem_set() {
-	local n edit="s/token: .*/token: $TOKEN${CONSENSUS:+\\n\\tconsensus: $CONSENSUS}/"
-	[ "$TOKEN" -le 3000 ] || edit+="; s/\\ttimeout: .*/\\ttimeout: $((TOKEN * 31 / 15))/; s/sync_timeout: .*/sync_timeout: $TOKEN/"
-	for n in 1 2; do node_exec $n sed -i --follow-symlinks "$edit" /etc/corosync/corosync.conf; done
-	node_exec 1 corosync-cfgtool -R
+peer_qdisk_fast() {
+	peer_qdisk
+	node_exec 1 qdisk-tool set fast_failover=1 --yes
 }
 
+# peer_two_node [name=value...]: the arguments are parameters of the fence device. Without a delay,
+# both nodes can fence each other at once in a network partition.
 peer_two_node() {
 	without_disk quorum_extra="two_node: 1"
-	fence_device | service_configure
+	fence_device "$@" | service_configure
 	corosync_start 1 2
+	pacemaker_start_in_order
 }
+
+# The delay lets the node with the service win a network partition, so n2 waits before it fences n1.
+peer_two_node_delay() { peer_two_node pcmk_delay_base=n1:5s; }
 
 # Quorum is ignored, so the node that fences the other first survives.
 peer_fencing() {
 	without_disk
 	fence_device | service_configure no-quorum-policy=ignore
 	corosync_start 1 2
+	pacemaker_start_in_order
 }
 
-# corosync-qdevice, with the arbiter outside the nodes but on the same switch. The tuned timeout
-# gives the shortest heartbeat interval that qnetd accepts, one second.
+# corosync-qdevice, with the arbiter outside the nodes but on the same switch.
 peer_qnetd() {
-	local n timeouts=${TUNED:+'\n\t\ttimeout: 1250\n\t\tsync_timeout: 3750'}
+	local n
 	without_disk
 	in_switch ip addr add "$ARBITER/24" dev br0
 	rig_spawn nsenter -t "$RIG_SWITCH" -n -- corosync-qnetd -f -s off
 	fence_device | service_configure
 	for n in 1 2; do
-		sed -i "s/^quorum {/&\n\tdevice {\n\t\tmodel: net\n\t\tvotes: 1$timeouts\n\t\tnet {\n\t\t\ttls: off\n\t\t\thost: $ARBITER\n\t\t\talgorithm: ffsplit\n\t\t}\n\t}/; /expected_votes/d" \
+		sed -i "s/^quorum {/&\n\tdevice {\n\t\tmodel: net\n\t\tvotes: 1\n\t\tnet {\n\t\t\ttls: off\n\t\t\thost: $ARBITER\n\t\t\talgorithm: ffsplit\n\t\t}\n\t}/; /expected_votes/d" \
 			"$RIG_ST/n$n/corosync.conf"
 	done
 	corosync_start 1 2
 	for n in 1 2; do service_start qdevice "$n" corosync-qdevice -f; done
 	await 120 total_votes_are 1 3
+	pacemaker_start_in_order
 }
 
-# sbd with poison-pill fencing. The rig has no watchdog for it to pet. Tuned, its watchdog timeout is
-# 3 s instead of 5 s, and it waits twice as long for the pill, as sbd(8) advises.
+# sbd with poison-pill fencing. The rig has no watchdog for it to pet.
 peer_sbd() {
 	local n
 	without_disk quorum_extra="two_node: 1" data=4M
-	# shellcheck disable=SC2086	# a list of options
-	node_exec 1 sbd -d /dev/qdata ${TUNED:+-1 3 -4 6} create > "$RIG_ST/sbd.out" 2>&1
+	node_exec 1 sbd -d /dev/qdata create > "$RIG_ST/sbd.out" 2>&1
 	primitive fence stonith:fence_sbd devices=/dev/qdata pcmk_host_list="n1 n2" | service_configure
 	corosync_start 1 2
 	for n in 1 2; do
@@ -108,6 +119,7 @@ peer_sbd() {
 		await 10 node_exec "$n" test -S /dev/log
 		service_start sbd "$n" sbd -v -d /dev/qdata -n "n$n" -w /dev/null -P -p /run/sbd.pid watch
 	done
+	pacemaker_start_in_order
 }
 
 # peer_missing PEER: if a program that PEER needs is not installed, print that and succeed.
