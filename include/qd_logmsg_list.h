@@ -43,6 +43,11 @@ LOGMSG(PROBING, NOTICE, NULL,
 /* a is the enum qd_criterion that decided. */
 LOGMSG(BETTER_PARTITION, WARNING, NULL,
        "stepping down as master in favor of node %N, whose partition %C")
+LOGMSG(TURN_OVER, WARNING, NULL,
+       "node %N has not been fenced within %A ms: withdrawing the vote, so that its partition can "
+       "fence instead. Check the fence devices")
+LOGMSG(TURN_PASSED, WARNING, NULL,
+       "stepping down as master in favor of node %N, because this partition has failed to fence it")
 LOGMSG(MEMBERSHIP_LATE, WARNING, NULL,
        "stepping down as master in favor of node %N: it formed a membership %A ms ago, and the "
        "local corosync has formed none. Check for one-way packet loss")
@@ -258,4 +263,5 @@ REASON(OUTAGE, "the cluster is running without the quorum disk (outage mode)")
 REASON(OUTAGE_PROMISE,
        "missing nodes may be quorate in outage mode; wait for fencing, or verify they are off "
        "and run 'qdisk-tool fence-ack --all'")
+REASON(TURN_OVER, "this partition has not fenced the other one in time")
 #endif

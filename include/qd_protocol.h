@@ -69,15 +69,33 @@ enum qd_io {
 };
 
 /**
- * The number of failed fencing operations by the daemon after which a master reconsiders which
- * partition should win. For Pacemaker's fencing, see fence_probe_failures().
+ * For how long the winner of a network partition may try to fence the separated nodes before it
+ * withdraws the vote. The time covers a fence device that needs 8 seconds. See
+ * qdiskd/protocol/turn.c.
  */
-#define QD_FENCE_FAILURES_MAX 2u
+#define QD_TURN_MS 10000u
+
+/**
+ * How far the local Pacemaker is in fencing the nodes of other partitions. Without Pacemaker, all
+ * members are zero.
+ */
+struct qd_fence_progress {
+	qd_mask unfenced; /* the nodes that Pacemaker still has to fence */
+	/* A loss of quorum neither stops a service nor resets this node: no-quorum-policy is
+	 * "freeze", and neither sbd nor a watchdog is in use. */
+	bool freezes;
+	bool has_failed; /* an operation against a separated node has failed */
+	/* The start of the latest read of the fencing history that showed no pending operation. With
+	 * several separated nodes it is the earliest of these times. 0 if there was no such read. */
+	uint64_t idle_ms;
+	uint32_t limit_ms; /* the time after which an operation has certainly timed out */
+};
 
 /** The results so far of the probes that the protocol requests in struct qd_partition. */
 struct qd_probe {
 	uint32_t id;	  /* the qd_partition.probe_id for which the probes were started */
 	uint32_t results; /* flags among QD_EXT_PROBE_RESULTS */
+	struct qd_fence_progress progress; /* kept up to date, and valid whatever `id` is */
 };
 
 /** Whether the Pacemaker on this node wants failed nodes to be fenced. */
@@ -403,6 +421,7 @@ enum qd_fence_status {
 	/* Poison-pill fencing is impossible, because the node's watchdog is not known to be
 	 * armed. */
 	QD_FENCE_STATUS_UNARMED,
+	QD_FENCE_STATUS_TURN_OVER, /* this master is passing the turn to another partition */
 };
 
 /**

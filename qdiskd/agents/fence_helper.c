@@ -121,7 +121,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_PROBE_PING, fence_probe_ping },
 		{ FENCE_TASK_PROBE_NETWORK, fence_probe_network },
 		{ FENCE_TASK_PROBE_PACEMAKER, fence_probe_pacemaker },
-		{ FENCE_TASK_PROBE_FAILURES, fence_probe_failures },
+		{ FENCE_TASK_PROBE_HISTORY, fence_pacemaker_progress },
 		{ FENCE_TASK_UNFENCE, task_unfence },
 		{ FENCE_TASK_ACCESS, task_access },
 	};

@@ -203,6 +203,7 @@ static const char *answer_word(enum qd_fence_status answer)
 	case QD_FENCE_STATUS_OFF:
 	case QD_FENCE_STATUS_UNDEFINED:
 	case QD_FENCE_STATUS_UNARMED:
+	case QD_FENCE_STATUS_TURN_OVER: /* a waiting client would delay the other partition */
 		break;
 	}
 	return "refused";

@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 #include <time.h>
 
@@ -13,8 +14,15 @@
 #include "monitor_fence.h"
 #include "system/log.h"
 
-/* While another partition exists, the master reads Pacemaker's fencing history this often. */
-#define FAILURES_PERIOD_MS 5000u
+/* While Pacemaker has a separated node to fence, the master reads its fencing history this often. */
+#define HISTORY_PERIOD_MS 1000u
+
+/* The limit for a fencing operation that is assumed until the history has been read. */
+#define UNKNOWN_LIMIT_MS 120000u
+
+/* Pacemaker normally needs a few seconds to declare a lost node unclean. After this time, a node
+ * that it still shows as online counts as unfenced too, because its controller may hang. */
+#define UNNOTICED_MS 60000u
 
 static void results_add(struct daemon *d, uint32_t flags)
 {
@@ -44,6 +52,27 @@ static void on_device_message(void *arg, enum fence_msg kind, const char *text)
 	on_message(arg, kind, text);
 }
 
+/* The result is a mask of enum fence_history_flag, and the limit for an operation in ms. */
+static void on_history_message(void *arg, enum fence_msg kind, const char *text)
+{
+	struct probe_history *h = &((struct daemon *)arg)->probes.history;
+	unsigned long flags;
+	char *limit;
+
+	if (kind != FENCE_MSG_RESULT) {
+		log_line(LOG_DEBUG, "%s", text);
+		return;
+	}
+	flags = strtoul(text, &limit, 10);
+	h->limit_ms = MAX(h->limit_ms, (uint32_t)strtoul(limit, NULL, 10));
+	if (flags & FENCE_HISTORY_FENCED)
+		h->fenced |= qd_bit(h->node);
+	if (flags & FENCE_HISTORY_FAILED)
+		h->failed |= qd_bit(h->node);
+	if (flags & FENCE_HISTORY_IDLE)
+		h->idle_ms[h->node - 1] = h->read_ms;
+}
+
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
 	(void)arg, (void)outcome, (void)now_ms; /* the results have arrived as messages */
@@ -62,6 +91,8 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 		.done = on_done,
 		.arg = d,
 	};
+	if (helper == &d->probes.history.helper)
+		helper->on_message = on_history_message;
 	rc = fence_helper_start(helper, &d->runner, name, &task, daemon_now_ms());
 	if (rc != 0)
 		log_line(LOG_WARNING,
@@ -112,7 +143,8 @@ static void probes_cancel(struct daemon *d)
 	fence_helper_cancel(&d->probes.device, &d->runner);
 	fence_helper_cancel(&d->probes.network, &d->runner);
 	fence_helper_cancel(&d->probes.pacemaker, &d->runner);
-	fence_helper_cancel(&d->probes.failures, &d->runner);
+	fence_helper_cancel(&d->probes.history.helper, &d->runner);
+	d->probes.history = (struct probe_history){ .helper = d->probes.history.helper };
 }
 
 static void probes_start(struct daemon *d, const struct qd_partition *partition)
@@ -120,30 +152,61 @@ static void probes_start(struct daemon *d, const struct qd_partition *partition)
 	struct probes *p = &d->probes;
 
 	probes_cancel(d);
-	p->found = (struct qd_probe){ .id = partition->probe_id };
+	p->found = (struct qd_probe){ .id = partition->probe_id, .progress = p->found.progress };
 	p->begun_s = (uint64_t)time(NULL);
 	device_probe_start(d, partition->probe_target);
 	helper_start(d, &p->network, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
 	helper_start(d, &p->pacemaker, FENCE_TASK_PROBE_PACEMAKER, d->params.node_id);
 }
 
-/*
- * The protocol counts the daemon's own failures to fence. Pacemaker's are only in its history,
- * which is read for one separated node after the other.
- */
-static void failures_poll(struct daemon *d, qd_mask separated)
+/* Return the nodes outside the membership that Pacemaker has to fence. The survey can be seconds
+ * old, so a success in the history overrides it. */
+static qd_mask unfenced_nodes(const struct daemon *d)
 {
-	struct probes *p = &d->probes;
+	const struct pacemaker_nodes *nodes = &d->pacemaker.survey.cluster.nodes;
+	qd_mask unfenced = nodes->unclean;
 
-	if (p->failures.running || daemon_now_ms() < p->failures_due_ms)
-		return;
+	if (daemon_now_ms() - d->pacemaker.changed_ms >= UNNOTICED_MS)
+		unfenced |= nodes->online;
+	return unfenced & ~d->engine.state.cs.members & ~d->probes.history.fenced;
+}
 
-	/* A failure is already known, and the result stays until the next probes start. */
-	if (p->found.results & QD_EXT_FENCING_FAILS)
+/* Read Pacemaker's fencing history for one of these nodes after the other. */
+static void history_poll(struct daemon *d, qd_mask nodes)
+{
+	struct probe_history *h = &d->probes.history;
+
+	if (!nodes || h->helper.running || daemon_now_ms() < h->read_ms + HISTORY_PERIOD_MS)
 		return;
-	p->failures_due_ms = daemon_now_ms() + FAILURES_PERIOD_MS;
-	p->failures_node = qd_next(separated, p->failures_node);
-	helper_start(d, &p->failures, FENCE_TASK_PROBE_FAILURES, p->failures_node);
+	h->read_ms = daemon_now_ms();
+	h->node = qd_next(nodes, h->node);
+	helper_start(d, &h->helper, FENCE_TASK_PROBE_HISTORY, h->node);
+}
+
+/* Tell the protocol how far Pacemaker is in fencing the separated nodes; see protocol/turn.c. */
+static void progress_update(struct daemon *d)
+{
+	const struct qd_state *s = &d->engine.state;
+	const struct survey *survey = &d->pacemaker.survey;
+	const struct probe_history *h = &d->probes.history;
+	const qd_mask unfenced = unfenced_nodes(d), targets = unfenced & s->partition.separated;
+	struct qd_fence_progress progress = {
+		.unfenced = unfenced,
+		.freezes = survey->cluster.freezes && !survey->needs_quorum,
+		.has_failed = (h->failed & targets) != 0,
+		.idle_ms = targets ? UINT64_MAX : 0,
+	};
+
+	for_each_node (id, targets)
+		progress.idle_ms = MIN(progress.idle_ms, h->idle_ms[id - 1]);
+
+	/* A Pacemaker whose state is unknown may have a pending operation too. */
+	if (survey->state != SURVEY_ABSENT && survey->state != SURVEY_STOPPED)
+		progress.limit_ms = h->limit_ms ? h->limit_ms : UNKNOWN_LIMIT_MS;
+	d->probes.found.progress = progress;
+	qd_engine_probed(&d->engine, d->probes.found);
+	if (s->role == QD_STATE_MASTER)
+		history_poll(d, targets);
 }
 
 /* Return true if other nodes are separated from this partition, and this one has kept quorum. */
@@ -170,6 +233,7 @@ void probes_tick(struct daemon *d)
 
 	if (!partition->nodes) {
 		probes_cancel(d);
+		progress_update(d);
 		return;
 	}
 	if (partition->probe_id != d->probes.found.id)
@@ -178,8 +242,5 @@ void probes_tick(struct daemon *d)
 	/* A probe must not occupy a fence device that is about to be used. */
 	if (has_won || fence_busy(&d->fence, partition->probe_target))
 		fence_helper_cancel(&d->probes.device, &d->runner);
-	if (has_won && s->role == QD_STATE_MASTER)
-		failures_poll(d, partition->separated);
-	else
-		d->probes.failures_due_ms = daemon_now_ms() + FAILURES_PERIOD_MS;
+	progress_update(d);
 }

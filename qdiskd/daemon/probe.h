@@ -14,13 +14,22 @@
 
 struct daemon;
 
+/** What the master has read in Pacemaker's fencing history since the probes were started. */
+struct probe_history {
+	struct fence_helper helper;
+	uint32_t node;		       /* the node whose history is being read, or was read last */
+	uint64_t read_ms;	       /* when that read began */
+	qd_mask fenced, failed;	       /* the nodes for which an operation has ended that way */
+	uint64_t idle_ms[QD_NODE_MAX]; /* the start of the last read without a pending operation */
+	uint32_t limit_ms; /* the longest time that an operation may take; 0 if unknown */
+};
+
 /** State of the probes. All zero is the initial state. Times in ms are CLOCK_BOOTTIME. */
 struct probes {
 	struct qd_probe found; /* the results so far */
-	struct fence_helper device, network, pacemaker, failures;
-	uint64_t begun_s;	  /* wall clock when the probes were started */
-	uint64_t failures_due_ms; /* when to read Pacemaker's fencing history again */
-	uint32_t failures_node;	  /* the node whose history was read last */
+	struct fence_helper device, network, pacemaker;
+	uint64_t begun_s; /* wall clock when the probes were started */
+	struct probe_history history;
 	uint64_t login_allowed_ms[PROBE_LOGINS_MAX]; /* when each login may be used again */
 };
 

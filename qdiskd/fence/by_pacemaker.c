@@ -180,14 +180,6 @@ enum fence_outcome fence_pacemaker_history(struct fence_session *s)
 	return history.fenced ? history_outcome(s, &history) : FENCE_UNDEFINED;
 }
 
-uint32_t fence_pacemaker_failures(struct fence_session *s)
-{
-	struct pacemaker_history history;
-
-	(void)history_read(s, s->task.base_timeout_ms, &history); /* it is empty after an error */
-	return history.fenced ? 0 : history.failures;
-}
-
 /* ---- Fencing ---- */
 
 /* Return the timeout for each device. */
@@ -208,6 +200,23 @@ static uint64_t operation_limit_ms(struct fence_session *s)
 	for (uint32_t i = 0; cib && i < cib->device_count; i++)
 		timeouts += cib_device_targets(&cib->device[i], fence_session_cib_node(s));
 	return timeouts * device_timeout_ms(s);
+}
+
+enum fence_outcome fence_pacemaker_progress(struct fence_session *s)
+{
+	struct pacemaker_history history;
+	const int code = history_read(s, s->task.base_timeout_ms, &history);
+	unsigned flags = 0;
+
+	if (code == 0 && !history.pending)
+		flags |= FENCE_HISTORY_IDLE;
+	if (history.fenced)
+		flags |= FENCE_HISTORY_FENCED;
+	if (history.failures)
+		flags |= FENCE_HISTORY_FAILED;
+	fence_log(s, FENCE_MSG_RESULT, "%u %u", flags,
+		  (unsigned)MIN(operation_limit_ms(s), UINT32_MAX));
+	return FENCE_SUCCEEDED;
 }
 
 /* The wait is limited, because an operation whose originator has died can stay pending for good. */
@@ -274,8 +283,8 @@ static bool controller_will_request(struct fence_session *s)
 
 	if (!s->task.dropped_by_quorum || !s->task.since_s || !cib)
 		return false;
-	return !cib->fencing_disabled && !cib->maintenance_mode && !cib->quorum_ignored &&
-	       !cib->delayed_by_priority;
+	return !cib->fencing_disabled && !cib->maintenance_mode &&
+	       cib->policy != CIB_POLICY_IGNORE && !cib->delayed_by_priority;
 }
 
 /* Read the history until it shows an operation, or CONTROLLER_WAIT_MS have passed.

@@ -247,13 +247,3 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s)
 					 "Pacemaker runs no service on this node");
 	return priority_probe(s);
 }
-
-/* Pacemaker retries each device within an operation, which can take a minute. One failed operation
- * therefore shows that fencing keeps failing. */
-enum fence_outcome fence_probe_failures(struct fence_session *s)
-{
-	if (fence_pacemaker_failures(s) == 0)
-		return FENCE_UNDEFINED;
-	return fence_probe_result(s, QD_EXT_FENCING_FAILS,
-				  "Pacemaker has failed to fence the other partition");
-}

@@ -253,9 +253,8 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s);
  */
 enum fence_outcome fence_pacemaker_confirm(struct fence_session *s);
 
-/** Return how often Pacemaker has failed to fence the task's node since task.since_s. Return 0 if it
- * has also succeeded, or does not answer. */
-uint32_t fence_pacemaker_failures(struct fence_session *s);
+/** Carry out FENCE_TASK_PROBE_HISTORY for the task's node. Always return FENCE_SUCCEEDED. */
+enum fence_outcome fence_pacemaker_progress(struct fence_session *s);
 
 /* ---- pacemaker_devices.c ---- */
 
@@ -322,9 +321,6 @@ enum fence_outcome fence_probe_network(struct fence_session *s);
 /** Check whether this node is active in Pacemaker, whether it runs services, and whether
  * priority-fencing-delay favors it. */
 enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
-
-/** Check whether Pacemaker has tried and failed to fence the task's node. */
-enum fence_outcome fence_probe_failures(struct fence_session *s);
 
 /* ---- output.c, redact.c ---- */
 

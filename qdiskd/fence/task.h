@@ -50,7 +50,17 @@
 #define FENCE_TASK_PROBE_PING	   "probe-ping" /* probe the device without a login */
 #define FENCE_TASK_PROBE_NETWORK   "probe-network"
 #define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
-#define FENCE_TASK_PROBE_FAILURES  "probe-failures" /* does Pacemaker's fencing keep failing? */
+
+/** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has two decimal
+ * numbers: a mask of enum fence_history_flag, and the time in ms that an operation may take. */
+#define FENCE_TASK_PROBE_HISTORY "probe-history"
+
+/** The findings of FENCE_TASK_PROBE_HISTORY. None is set if the history cannot be read. */
+enum fence_history_flag {
+	FENCE_HISTORY_IDLE = 1 << 0,   /* no operation is pending */
+	FENCE_HISTORY_FENCED = 1 << 1, /* an operation has succeeded since fence_task.since_s */
+	FENCE_HISTORY_FAILED = 1 << 2, /* an operation has failed since then */
+};
 
 /** How a task ended. The values start at 10, so that no exit status of a shell or of a program that
  * crashed is taken for a success. */

@@ -46,6 +46,7 @@ struct pacemaker_nodes {
 struct pacemaker_cluster {
 	bool maintenance_mode;
 	bool fencing_disabled;
+	bool freezes; /* no-quorum-policy is "freeze" */
 	struct pacemaker_nodes nodes;
 	qd_mask unmanaged; /* the node itself is in maintenance */
 	qd_mask no_device; /* no enabled fence device is configured for the node */

@@ -20,6 +20,7 @@ enum field {
 	DEVICES_DIGEST,
 	USES_KEYS,
 	NEEDS_QUORUM,
+	FREEZES,
 	FIELDS
 };
 
@@ -40,6 +41,7 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[DEVICES_DIGEST] = cluster->devices_digest,
 		[NEEDS_QUORUM] = survey->needs_quorum,
 		[USES_KEYS] = survey->uses_keys,
+		[FREEZES] = cluster->freezes,
 	};
 
 	ret_text[0] = '\0';
@@ -68,6 +70,7 @@ bool survey_parse(const char *text, struct survey *ret)
 		.needs_quorum = field[NEEDS_QUORUM] != 0,
 		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
 			     .fencing_disabled = field[FENCING_DISABLED] != 0,
+			     .freezes = field[FREEZES] != 0,
 			     .nodes = { .online = field[ONLINE],
 					.standby = field[STANDBY],
 					.unclean = field[UNCLEAN],

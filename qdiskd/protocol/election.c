@@ -111,10 +111,13 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 }
 
 /* Recompute the master's quorate set: this node, and the members that are running and record the
- * same ring ID. CMAN records no ring ID, so its membership is enough. */
+ * same ring ID. CMAN records no ring ID, so its membership is enough. When the partition's turn at
+ * fencing is over, no other node is admitted, so that all members withdraw the vote. */
 static void quorate_set_update(struct qd_state *s)
 {
 	s->elect.quorate_set = s->cs.members & qd_bit(s->params.node_id);
+	if (s->turn.over)
+		return;
 	for_each_node (id, s->up & peers(s) & s->cs.members) {
 		const struct qd_block *b = &peer_of(s, id)->block;
 		bool runs = b->state == QD_STATE_RUN || b->state == QD_STATE_MASTER;

@@ -134,7 +134,7 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!fence_is_open(s, m))
+	if (!fence_is_open(s, m) || s->turn.over)
 		return false;
 	if (unreadable_slot_blocks_vote(s, id, now_ms))
 		return true;
@@ -199,7 +199,7 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 		break;
 	case QD_FENCE_NONE:
 	case QD_FENCE_FAILED:
-		s->partition.fence_failures += qd_has(s->partition.separated, id);
+		s->turn.failed |= s->partition.separated & qd_bit(id);
 		m->fence_next_ms = in->now_ms + fence_pause_ms(m->fence_attempts);
 		logmsg_add(out, QD_LOGMSG_FENCE_FAILED, id, fence_pause_ms(m->fence_attempts), 0);
 		break;
@@ -397,6 +397,10 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 		poison_pill_step(s, id, in, out);
 	if (s->role != QD_STATE_MASTER)
 		m->fence_wanted = false; /* a request lapses with the master role */
+
+	/* A request that has not been started also lapses with the turn. */
+	if (s->turn.over && !m->fencing)
+		m->fence_wanted = m->poison_pill_wanted = false;
 }
 
 /* ---- Fencing on request ---- */
@@ -441,6 +445,9 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 			return QD_FENCE_STATUS_NO_MASTER;
 		return peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES : QD_FENCE_STATUS_NOT_MASTER;
 	}
+
+	if (s->turn.over)
+		return QD_FENCE_STATUS_TURN_OVER;
 
 	/* A master whose heartbeat is overdue, or that is stopping, withdraws its vote. */
 	if (s->self.heartbeat_lapsed || s->stop.wanted)

@@ -522,6 +522,18 @@ bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *
  */
 void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
+/** Return the separated nodes whose partition runs Pacemaker or has passed the turn on. */
+qd_mask partition_rivals(const struct qd_state *s);
+
+/**
+ * Choose the partition that gets the next turn at fencing if that of this master ends.
+ *
+ * @param candidates  the separated nodes that this partition has not fenced
+ * @param freezes     whether this partition's services survive a loss of quorum
+ * @return a node of that partition; 0 if this partition keeps quorum
+ */
+uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool freezes);
+
 /** Return true if a test message has been under way for so long that corosync's traffic has stopped. */
 bool traffic_stalled(const struct qd_state *s, uint64_t now_ms);
 
@@ -536,6 +548,14 @@ uint32_t partition_successor(const struct qd_state *s);
  * can take so long that the former master would otherwise be elected again.
  */
 bool partition_bids_early(const struct qd_state *s);
+
+/* ---- qdiskd/protocol/turn.c ---- */
+
+/**
+ * End the turn of a master that has not fenced the separated nodes in time. Call this in each cycle,
+ * between partition_step() and elect_step().
+ */
+void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/eviction.c ---- */
 /** Evict, kill and fence peers as necessary. Does nothing unless the cycle is a tick. */

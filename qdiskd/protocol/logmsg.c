@@ -74,6 +74,7 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_NODE_LIST_MISMATCH] = "nodelist-mismatch",
 		[QD_REASON_OUTAGE] = "outage-mode",
 		[QD_REASON_OUTAGE_PROMISE] = "outstanding-promise",
+		[QD_REASON_TURN_OVER] = "fencing-overdue",
 	};
 
 	return reason < QD_REASON_COUNT ? codes[reason] : "unknown";
@@ -128,6 +129,8 @@ const char *qd_fence_status_text(enum qd_fence_status status)
 		[QD_FENCE_STATUS_UNDEFINED] = "no fence method is configured for the node",
 		[QD_FENCE_STATUS_UNARMED] =
 			"the node was not seen with an armed watchdog, or may still be petting it after a disk outage; use a fence device",
+		[QD_FENCE_STATUS_TURN_OVER] =
+			"this partition has not fenced in time, so another partition gets its turn",
 	};
 
 	return status < sizeof(texts) / sizeof(texts[0]) ? texts[status] : "unknown";

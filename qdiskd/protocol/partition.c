@@ -13,6 +13,9 @@
  * With one-way packet loss, the master's corosync may form its membership late or never. The master
  * then ranks the partitions that the blocks show, without waiting for its own.
  *
+ * The ranking only decides which partition has the first turn at fencing. qdiskd/protocol/turn.c
+ * limits that turn, and this file chooses the partition that has the next one.
+ *
  * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
  * elected and nothing else: the voting marks alone keep two partitions from being quorate.
  * See qdisk-protocol(7), "Partitions". */
@@ -72,8 +75,7 @@ static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions 
 	p->ring = s->cs.ring;
 	p->probe_id++;
 	p->probe_target = probe_target(p->nodes, s->params.node_id);
-	p->fence_failures = 0;
-	p->reconsidered = false;
+	p->had_turn = false;
 	logmsg_add(out, QD_LOGMSG_PROBING, p->probe_target, 0, 0);
 }
 
@@ -125,7 +127,7 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 	p->results = p->nodes && in->probe.id == p->probe_id
 			     ? in->probe.results & QD_EXT_PROBE_RESULTS
 			     : 0;
-	if (p->nodes && p->fence_failures >= QD_FENCE_FAILURES_MAX)
+	if (p->nodes && p->had_turn)
 		p->results |= QD_EXT_FENCING_FAILS;
 }
 
@@ -279,32 +281,62 @@ static uint32_t best_candidate(const struct qd_state *s, qd_mask candidates, boo
 }
 
 /* Name a successor if one of these nodes is in a better partition than this node. */
-static void successor_choose(struct qd_state *s, qd_mask candidates, bool must_fence,
-			     struct qd_actions *out)
+static void successor_choose(struct qd_state *s, qd_mask candidates, struct qd_actions *out)
 {
 	const struct ranking own = ranking_of(s, s->cs.members);
 	struct ranking best = own;
 
-	s->partition.successor = best_candidate(s, candidates, must_fence, &best);
+	s->partition.successor = best_candidate(s, candidates, /* must_fence */ false, &best);
 	if (s->partition.successor)
 		logmsg_add(out, QD_LOGMSG_BETTER_PARTITION, s->partition.successor,
 			   reason_of(s, &best, &own), 0);
 }
 
-/* Return true if the master must rank the partitions again because its fencing keeps failing.
- *
- * A master that has cast the vote may have begun to fence, so a late probe result does not depose
- * it. It steps down at most once, after repeated failures and only between two attempts. Otherwise
- * both partitions could be fencing each other at the same time. */
-static bool must_reconsider(const struct qd_state *s)
+/* ---- The next turn ---- */
+
+/* Return the separated nodes in whose partition some node has this flag. */
+static qd_mask partitions_with(const struct qd_state *s, uint32_t flag)
 {
-	if (s->partition.reconsidered || !(s->partition.results & QD_EXT_FENCING_FAILS))
-		return false;
-	for_each_node (id, peers(s)) {
-		if (peer_of(s, id)->fencing)
-			return false;
+	qd_mask found = 0;
+
+	for_each_node (id, s->partition.separated) {
+		if (nodes_with(s, partition_of(s, id) & s->up, flag))
+			found |= qd_bit(id);
 	}
-	return true;
+	return found;
+}
+
+qd_mask partition_rivals(const struct qd_state *s)
+{
+	return partitions_with(s, QD_EXT_ACTIVE | QD_EXT_FENCING_FAILS);
+}
+
+uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool freezes)
+{
+	const qd_mask own = s->cs.members & (s->up | qd_bit(s->params.node_id));
+	const qd_mask serving = partitions_with(s, QD_EXT_SERVING),
+		      waiting = ~partitions_with(s, QD_EXT_FENCING_FAILS);
+	const bool serves = nodes_with(s, own, QD_EXT_SERVING) != 0;
+	struct ranking best = { 0 };
+	uint32_t id;
+
+	/* Each partition passes the turn on only once, so the handovers end. */
+	if (nodes_with(s, own, QD_EXT_FENCING_FAILS))
+		return 0;
+
+	/* A majority would keep quorum without a quorum disk. It gives way only for the sake of
+	 * services that it cannot recover. */
+	if (is_majority(s, node_votes(&s->params, own)))
+		candidates &= serves ? 0 : serving;
+
+	/* Pacemaker starts no service while a node is unfenced. Services that the loss of quorum
+	 * stops would thus be lost if the other partition could not fence either. */
+	id = best_candidate(s, candidates & waiting, /* must_fence */ serves && !freezes, &best);
+	if (id || serves)
+		return id;
+
+	/* All partitions have had their turn, so quorum returns to the services. */
+	return best_candidate(s, candidates & serving, /* must_fence */ false, &best);
 }
 
 /* ---- A late membership ---- */
@@ -371,12 +403,14 @@ bool partition_bids_early(const struct qd_state *s)
 /* ---- The interface ---- */
 
 /* Update the set of separated nodes, and return those that have left since the previous cycle. A
- * node that has stopped, restarted or been fenced is no longer a rival. */
-static qd_mask separated_update(struct qd_state *s)
+ * node that has stopped, restarted or been fenced is no longer a rival. A daemon that has started
+ * after the network failure learns of it from the nodes that Pacemaker has to fence, `unfenced`. */
+static qd_mask separated_update(struct qd_state *s, qd_mask unfenced)
 {
 	struct qd_partition *p = &s->partition;
 	const qd_mask left = p->members & ~s->cs.members & s->up;
 
+	p->separated |= unfenced & eligible_peers(s);
 	p->separated = (p->separated | left) & s->up & ~s->cs.members;
 	for_each_node (id, p->separated) {
 		if (peer_fenced(peer_of(s, id)) || peer_fabric_fenced(peer_of(s, id)))
@@ -394,7 +428,7 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		*p = (struct qd_partition){ .probe_id = p->probe_id };
 		return;
 	}
-	left = separated_update(s);
+	left = separated_update(s, in->probe.progress.unfenced);
 	if (!p->nodes && (p->separated & eligible_peers(s)))
 		probes_begin(s, p->members | p->separated, out); /* no stall was noticed */
 	p->members = s->cs.members;
@@ -403,18 +437,8 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	    (s->role != QD_STATE_MASTER && s->master_count))
 		p->successor = 0;
 	late_membership_step(s, in->now_ms, out);
-	if (s->role != QD_STATE_MASTER || p->successor)
-		return;
-	if (left) {
-		successor_choose(s, left, /* must_fence */ false, out);
-	} else if (must_reconsider(s)) {
-		/* Stepping down stops the services, so the successor must be able to fence. */
-		const bool serving =
-			nodes_with(s, s->cs.members & s->params.nodes, QD_EXT_SERVING) != 0;
-
-		successor_choose(s, p->separated, /* must_fence */ serving, out);
-		p->reconsidered = p->successor != 0;
-	}
+	if (s->role == QD_STATE_MASTER && !p->successor && left)
+		successor_choose(s, left, out);
 }
 
 uint32_t partition_successor(const struct qd_state *s)

@@ -373,6 +373,7 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 	}
 	rank_step(s, in->now_ms, out);
 	partition_step(s, in, out);
+	turn_step(s, in, out);
 	elect_step(s, in, out);
 	stale_view_step(s, in->now_ms, out);
 	if (score_reboot_check(s, in->now_ms, out))

@@ -118,7 +118,8 @@ static bool heartbeat_overdue(const struct qd_state *s, uint64_t now_ms)
  *     (a quorum mismatch);
  *   - the disk cannot arbitrate, because not all nodes are known to share it: a peer uses another
  *     disk or a copy of this one (a split disk), or has yet to write to it (a fresh disk);
- *   - this node has stepped down as master, because another partition ranks higher. */
+ *   - this node has stepped down as master, because another partition ranks higher;
+ *   - this node is master, and its partition has not fenced the other one in time. */
 static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
 	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
@@ -148,6 +149,8 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_FRESH_DISK;
 	else if (s->partition.successor)
 		*reason = QD_REASON_BETTER_PARTITION;
+	else if (s->turn.over)
+		*reason = QD_REASON_TURN_OVER;
 	else
 		return false;
 	return true;

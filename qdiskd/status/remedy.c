@@ -121,7 +121,7 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s)
 	static const struct {
 		const char *codes, *text;
 	} remedies[] = {
-		{ "master-in-other-partition better-partition", CHECK_NETWORK },
+		{ "master-in-other-partition better-partition fencing-overdue", CHECK_NETWORK },
 		{ "io-pending heartbeat-overdue disk-failing disk-unresponsive",
 		  "check this node's connection to the quorum disk" },
 		{ "score-insufficient",

@@ -560,6 +560,9 @@ bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n);
 /* Models the daemon's probes_tick(). */
 void sim_probes_tick(struct sim_world *w, struct sim_node *n);
 
+/** Advance the node's Pacemaker, which must be running, and report its state to the daemon. */
+void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n);
+
 /* Return the group, 0 or 1, that must keep quorum when the network splits into these two. */
 uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master);
 

@@ -56,22 +56,47 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	return flags;
 }
 
+/* Report a Pacemaker that never fences, so that masters pass on their turn amid other faults. */
+static struct qd_fence_progress arbitrary_progress(const struct sim_world *w,
+						   const struct sim_node *n)
+{
+	const uint64_t bits = hash(w, n->id, 4);
+
+	return (struct qd_fence_progress){ .unfenced = n->d.params.nodes,
+					   .freezes = bits & 1,
+					   .has_failed = bits & 2,
+					   .limit_ms = (uint32_t)(bits / 4 % 3000) };
+}
+
 /* Safety must not depend on the probes, so half of the runs with random faults get arbitrary results
  * at arbitrary times. */
 void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
+	const bool arbitrary =
+		w->setup.kind != SIM_SPLIT && w->setup.kind != SIM_KINDS && hash(w, 0, 3) % 2 == 0;
 	struct qd_probe probe = n->d.engine.probe;
 
-	if (!w->setup.probes || !s->partition.nodes)
+	if (!w->setup.probes)
 		return;
+
+	/* In a plain split, Pacemaker runs on every node, if only in standby, and wants no fencing. */
+	if (w->setup.kind == SIM_SPLIT)
+		qd_engine_set_fencing(&n->d.engine, (struct qd_fencing_input){
+							    .pacemaker = QD_PACEMAKER_FENCES });
+	if (!s->partition.nodes) {
+		n->d.engine.probe.progress = (struct qd_fence_progress){ 0 };
+		return;
+	}
 	if (probe.id != s->partition.probe_id)
 		probe = (struct qd_probe){ .id = s->partition.probe_id };
-	else if (w->setup.kind == SIM_SPLIT || w->setup.kind == SIM_KINDS || hash(w, 0, 3) % 2)
+	else if (!arbitrary)
 		probe.results = findings(w, n);
 	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
 		probe.results |= QD_EXT_PROBE_RESULTS &
 				 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 11 + 14);
+	if (arbitrary)
+		probe.progress = arbitrary_progress(w, n);
 	qd_engine_probed(&n->d.engine, probe);
 }
 

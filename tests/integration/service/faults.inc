@@ -18,6 +18,7 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
 	request_without_qdiskd_with_freeze:1:2:2:slow request_with_hung_qdiskd_with_freeze:1:2:2:slow
 	switch_with_one_vote:1:2:3:fast service_port_with_slow_agent:2:2:2:fast
+	service_port_with_read_only_bmc:1:1:2:fast
 	one_way:1:1:2:fast one_way:1:2:2:fast one_way_with_udpu:1:2:2:fast one_way_with_udpu:1:2:3:fast"
 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
@@ -253,6 +254,12 @@ fault_one_way_with_udpu() {
 # shellcheck disable=SC2016	# expanded inside the node
 prepare_read_only_bmc() { program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'; }
 fault_read_only_bmc() { fault_cluster_traffic "$1"; }
+
+# The same node is also cut off from the clients, so the service returns only after its turn has ended.
+prepare_service_port_with_read_only_bmc() {
+	second_network && prepare_read_only_bmc "$1" && property_set no-quorum-policy freeze
+}
+fault_service_port_with_read_only_bmc() { fault_port "$1"; }
 
 # Each call of the agent takes longer than corosync needs to form a membership, so only the ping of
 # the fence device tells the nodes apart in time.

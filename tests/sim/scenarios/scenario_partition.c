@@ -34,8 +34,8 @@ SCENARIO(peer_of_an_isolated_master_never_loses_quorum_with_master_wins)
 	master_is_isolated(w, true);
 }
 
-/* Both nodes reach the devices when they probe. The master loses them afterwards. */
-SCENARIO(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
+/* There is no Pacemaker. The master loses the fence devices after it has probed them. */
+SCENARIO(master_that_fails_to_fence_on_request_steps_down_and_resets_no_node)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *winner, *loser;
@@ -51,12 +51,11 @@ SCENARIO(master_whose_fencing_keeps_failing_steps_down_and_resets_no_node)
 		return;
 	loser = &w->node[1 - winner->index];
 	w->setup.fence_ok_per_mille = 0;
-	for (unsigned attempt = 0; attempt < QD_FENCE_FAILURES_MAX; attempt++) {
-		EXPECT(sim_master(w) == winner, "the master has stepped down too early");
-		sim_request_fence(w, loser);
-		sim_stage_pass(w, 20000);
-	}
-	sim_stage_pass(w, 20000);
+	sim_stage_wait(w, 3 * QD_TURN_MS);
+	EXPECT(sim_master(w) == winner,
+	       "the master has stepped down although no fencing was wanted");
+	sim_request_fence(w, loser);
+	sim_stage_wait(w, 2 * QD_TURN_MS);
 	EXPECT(loser->on && !loser->self_fenced, "the other node was reset");
 	EXPECT(sim_master(w) == loser && loser->co.reported_quorate,
 	       "the other node has not taken over");

@@ -45,7 +45,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	(void)runner, (void)task, (void)now_ms;
 	pings += strcmp(name, FENCE_TASK_PROBE_PING) == 0;
 	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
-	history_reads += strcmp(name, FENCE_TASK_PROBE_FAILURES) == 0;
+	history_reads += strcmp(name, FENCE_TASK_PROBE_HISTORY) == 0;
 	helper->running = true;
 	return 0;
 }
@@ -148,15 +148,67 @@ TEST(device_probe_is_cancelled_before_the_winner_fences, setup)
 	assert_false(d.probes.device.running);
 }
 
-TEST(master_reads_the_fencing_history_while_another_partition_exists, setup)
+static void pacemaker_must_fence(void)
 {
+	setup();
+	d.engine.state.cs.members = qd_bit(1);
+	d.pacemaker.survey.state = SURVEY_RUNNING;
+	d.pacemaker.survey.cluster.nodes.unclean = qd_bit(2);
 	traffic_stalls();
 	partition_wins();
-	is(history_reads, 0);
-	clock_ms += 5000;
+}
+
+/* The running read of the history ends with this result, and the next one begins. */
+static void history_shows(const char *result)
+{
+	d.probes.history.helper.on_message(&d, FENCE_MSG_RESULT, result);
+	d.probes.history.helper.running = false;
+	clock_ms += 1000;
 	probes_tick(&d);
+}
+
+TEST(master_reads_the_fencing_history_while_another_partition_exists, pacemaker_must_fence)
+{
 	is(history_reads, 1);
+	is(d.engine.probe.progress.unfenced, qd_bit(2));
 	d.engine.state.partition = (struct qd_partition){ .probe_id = 1 };
 	probes_tick(&d);
-	assert_false(d.probes.failures.running);
+	assert_false(d.probes.history.helper.running);
+}
+
+TEST(pacemaker_counts_as_idle_from_the_start_of_the_read, pacemaker_must_fence)
+{
+	history_shows("0 40000");
+	is(d.engine.probe.progress.idle_ms, 0);
+	is(d.engine.probe.progress.limit_ms, 40000);
+	history_shows("5 40000");
+	is(d.engine.probe.progress.idle_ms, 2000);
+	assert_true(d.engine.probe.progress.has_failed);
+}
+
+TEST(success_in_the_history_overrides_an_outdated_survey, pacemaker_must_fence)
+{
+	history_shows("3 40000");
+	is(d.engine.probe.progress.unfenced, 0);
+}
+
+TEST(lost_node_that_pacemaker_shows_as_online_counts_after_a_minute, pacemaker_must_fence)
+{
+	d.pacemaker.survey.cluster.nodes = (struct pacemaker_nodes){ .online = 3 };
+	probes_tick(&d);
+	is(d.engine.probe.progress.unfenced, 0);
+	clock_ms += 60000;
+	probes_tick(&d);
+	is(d.engine.probe.progress.unfenced, qd_bit(2));
+}
+
+TEST(loss_of_quorum_is_harmless_only_with_freeze_and_without_sbd, pacemaker_must_fence)
+{
+	assert_false(d.engine.probe.progress.freezes);
+	d.pacemaker.survey.cluster.freezes = true;
+	probes_tick(&d);
+	assert_true(d.engine.probe.progress.freezes);
+	d.pacemaker.survey.needs_quorum = true;
+	probes_tick(&d);
+	assert_false(d.engine.probe.progress.freezes);
 }

@@ -284,7 +284,7 @@ TEST(follower_reports_progress_of_fencing_by_master, follower)
 
 TEST(every_fence_status_has_text)
 {
-	for (unsigned a = 0; a <= QD_FENCE_STATUS_UNARMED; a++)
+	for (unsigned a = 0; a <= QD_FENCE_STATUS_TURN_OVER; a++)
 		assert_string_not_equal(qd_fence_status_text((enum qd_fence_status)a), "unknown");
 	assert_string_equal(qd_fence_status_text((enum qd_fence_status)9999), "unknown");
 }

@@ -250,31 +250,69 @@ TEST(late_result_does_not_depose_a_master_that_has_cast_the_vote, winner)
 	is(m.s.role, QD_STATE_MASTER);
 }
 
-TEST(master_steps_down_after_the_second_failure_and_has_evicted_no_node, winner)
+#define TURN_CYCLES (QD_TURN_MS / INTERVAL)
+
+/* The master's Pacemaker has to fence node 2, and has no pending operation. */
+static void pacemaker_does_not_fence(void)
 {
-	fencing_is_requested_and_ends(QD_FENCE_FAILED);
-	is(m.s.role, QD_STATE_MASTER);
-	fencing_is_requested_and_ends(QD_FENCE_FAILED);
-	is(written()->ext.successor, 2);
+	winner();
+	m.in.fencing.pacemaker = QD_PACEMAKER_FENCES;
+	m.in.probe.progress = (struct qd_fence_progress){
+		.unfenced = qd_bit(2), .freezes = true, .idle_ms = UINT64_MAX, .limit_ms = 60000
+	};
+}
+
+static void quorum_is_lost(void)
+{
+	m.stays_quorate = m.in.cs.quorate = false;
+	cycles(2 + 1000 / INTERVAL);
+}
+
+TEST(vote_is_withdrawn_and_requests_are_refused_when_the_turn_is_over, pacemaker_does_not_fence)
+{
+	cycles(TURN_CYCLES - 1);
+	is(m.cast, 1);
+	cycles(3);
 	is(m.cast, 0);
-	is(m.fences, 2);
+	is(m.s.vote.reason, QD_REASON_TURN_OVER);
+	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_TURN_OVER);
+	cycles(20);
+	is(m.s.role, QD_STATE_MASTER); /* corosync still reports quorum */
+	quorum_is_lost();
+	is(written()->ext.successor, 2);
+	assert_true(written()->ext.flags & QD_EXT_FENCING_FAILS);
 	is(m.evictions, 0);
 }
 
-TEST(master_stays_after_failures_if_the_other_partition_cannot_fence_either, winner)
+TEST(turn_has_no_limit_while_fencing_is_suspended, pacemaker_does_not_fence)
 {
-	finds(1, FENCES | QD_EXT_FENCING_FAILS);
-	finds(2, 0);
-	cycles(5);
-	is(m.s.role, QD_STATE_MASTER);
+	m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS;
+	cycles(2 * TURN_CYCLES);
+	is(m.cast, 1);
 }
 
-TEST(running_services_are_not_given_up_for_a_partition_that_cannot_fence, winner)
+TEST(turn_has_no_limit_if_pacemaker_need_not_fence_the_node, pacemaker_does_not_fence)
 {
-	finds(1, SERVING | QD_EXT_NO_CARRIER | QD_EXT_FENCING_FAILS);
+	m.in.probe.progress.unfenced = 0;
+	finds(2, FENCES | ACTIVE);
+	cycles(2 * TURN_CYCLES);
+	is(m.cast, 1);
+}
+
+TEST(vote_is_cast_again_if_the_other_node_dies, pacemaker_does_not_fence)
+{
+	cycles(TURN_CYCLES + 2);
+	is(m.cast, 0);
+	stop_heartbeats(2, 6);
+	is(m.cast, 1);
+}
+
+TEST(node_without_pacemaker_gives_way_to_a_partition_with_pacemaker, winner)
+{
 	finds(2, ACTIVE);
-	cycles(5);
-	is(m.s.role, QD_STATE_MASTER);
+	cycles(TURN_CYCLES + 2);
+	quorum_is_lost();
+	is(written()->ext.successor, 2);
 }
 
 TEST(node_that_has_restarted_in_another_partition_is_not_evicted_before_its_agent_succeeds, winner)
@@ -286,14 +324,15 @@ TEST(node_that_has_restarted_in_another_partition_is_not_evicted_before_its_agen
 	is(m.evictions, 0);
 }
 
-TEST(master_waits_for_its_agent_before_it_steps_down, winner)
+TEST(master_waits_for_its_agent_before_it_steps_down, pacemaker_does_not_fence)
 {
 	fencing_is_requested();
-	finds(1, FENCES | QD_EXT_FENCING_FAILS);
-	cycles(5);
-	is(m.s.role, QD_STATE_MASTER);
+	cycles(TURN_CYCLES + 2);
+	is(m.cast, 1);
 	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_FAILED);
-	cycle();
+	fencing_is_requested();
+	quorum_is_lost();
+	is(m.fences, 1);
 	is(written()->ext.successor, 2);
 }
 

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* A model of how Pacemaker fences after a network failure, for scenarios.
+ *
+ * While its node is quorate, Pacemaker starts one operation after the other against the nodes outside
+ * the membership. A loss of quorum does not cancel an operation. The model advances at the daemon's
+ * ticks, and fails the run if two partitions have a pending operation at the same time. */
+#include "sim.h"
+
+/* The time after which the daemon regards an operation as timed out. */
+#define OPERATION_LIMIT_MS 120000u
+
+static qd_mask unclean_nodes(const struct sim_node *n)
+{
+	return n->d.params.nodes & ~n->co.reported_view & ~n->pacemaker.fenced;
+}
+
+static void operation_start(struct sim_world *w, struct sim_node *n)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		const struct sim_node *other = &w->node[i];
+
+		EXPECT(!other->on || other->group == n->group || !other->pacemaker.ends,
+		       "two partitions fence each other at the same time");
+	}
+	sim_trace_add(w, n->id, "Pacemaker fences the nodes %llx", unclean_nodes(n), 0, 0);
+	n->pacemaker.ends = w->now + 1000 * (uint64_t)n->pacemaker.operation_ms;
+}
+
+static void operation_end(struct sim_world *w, struct sim_node *n)
+{
+	struct sim_pacemaker *p = &n->pacemaker;
+
+	p->ends = 0;
+	if (!p->device_works) {
+		p->failures++;
+		return;
+	}
+	for_each_node (id, w->setup.fabric_fencing ? 0 : unclean_nodes(n))
+		sim_fence_hit(w, id);
+	p->fenced |= unclean_nodes(n);
+}
+
+void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
+{
+	struct sim_pacemaker *p = &n->pacemaker;
+	struct qd_probe probe = { .id = n->d.engine.state.partition.probe_id };
+
+	if (p->ends && w->now >= p->ends)
+		operation_end(w, n);
+	if (!p->ends && n->co.reported_quorate && unclean_nodes(n))
+		operation_start(w, n);
+	if (!p->ends)
+		p->idle_ms = n->d.engine.state.cycle.start_ms;
+	probe.results = QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) |
+			(sim_reaches_devices(w, n) ? QD_EXT_CAN_FENCE : 0u);
+	probe.progress = (struct qd_fence_progress){ .unfenced = unclean_nodes(n),
+						     .freezes = p->freezes,
+						     .has_failed = p->failures != 0,
+						     .idle_ms = p->idle_ms,
+						     .limit_ms = OPERATION_LIMIT_MS };
+	qd_engine_probed(&n->d.engine, probe);
+	qd_engine_set_fencing(&n->d.engine,
+			      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES });
+}

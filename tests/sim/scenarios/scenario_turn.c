@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Scenarios in which the winner of a network partition is slow to fence, or cannot fence although
+ * its probes succeed. See qdisk-protocol(7), "If fencing fails". */
+#include <string.h>
+
+#include "../sim.h"
+
+/* The time within which the master role passes on once no operation is pending. */
+#define HANDOVER_MS 4000u
+
+/* Start a cluster in which no fence device works. Node 1 is master. */
+static void cluster_start(struct sim_world *w, uint32_t nodes, bool freezes, uint32_t operation_ms)
+{
+	sim_stage(w, sim_stage_default_times(nodes));
+	for (uint32_t i = 0; i < nodes; i++)
+		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
+							       .freezes = freezes,
+							       .operation_ms = operation_ms };
+}
+
+static bool node_1_fences(struct sim_world *w)
+{
+	return w->node[0].pacemaker.ends != 0;
+}
+
+static void network_fails(struct sim_world *w, const char *groups)
+{
+	sim_stage_networks(w, groups);
+	EXPECT(sim_stage_until(w, 100, node_1_fences), "node 1 has not won the partition");
+}
+
+static void node_1_must_keep_quorum(struct sim_world *w)
+{
+	w->goal.quorate = 1u << 0;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "survivor-quorum";
+}
+
+static uint32_t handovers(const struct sim_world *w)
+{
+	return sim_stage_log_count(w, QD_LOGMSG_TURN_PASSED, 0, 0, 0);
+}
+
+static void expect_winner(struct sim_world *w, uint32_t id)
+{
+	EXPECT(sim_master(w) == sim_by_id(w, id), "the wrong node is master");
+	EXPECT(sim_by_id(w, id)->co.reported_quorate, "the master has no quorum");
+}
+
+/* Node 2 could fence, but its probe does not show that. */
+SCENARIO(winner_that_cannot_fence_is_fenced_whatever_the_probes_say)
+{
+	cluster_start(w, 2, /* freezes */ true, 1000);
+	w->setup.devices_in_group_0 = true;
+	w->node[0].pacemaker.serves = w->node[1].pacemaker.device_works = true;
+	network_fails(w, "ab");
+	sim_stage_wait(w, QD_TURN_MS + HANDOVER_MS + 2000);
+	EXPECT(!w->node[0].on, "node 1 was not fenced");
+	expect_winner(w, 2);
+}
+
+SCENARIO(winner_passes_the_turn_only_after_its_pending_operation)
+{
+	cluster_start(w, 2, /* freezes */ true, 40000);
+	w->node[1].pacemaker.device_works = true;
+	network_fails(w, "ab");
+	sim_stage_wait(w, 39000);
+	EXPECT(!w->node[0].co.reported_quorate, "node 1 has not withdrawn the vote");
+	EXPECT(!w->node[1].co.reported_quorate, "node 2 is quorate too early");
+	sim_stage_wait(w, 1000 + HANDOVER_MS);
+	expect_winner(w, 2);
+}
+
+SCENARIO(operation_that_never_ends_delays_the_handover_only_until_its_timeout)
+{
+	cluster_start(w, 2, /* freezes */ true, 1000000);
+	w->node[1].pacemaker.runs = false;
+	w->setup.probes = true;
+	network_fails(w, "ab");
+	sim_stage_wait(w, QD_TURN_MS + 120000 + HANDOVER_MS);
+	EXPECT(handovers(w) == 1, "node 1 has not passed the turn on");
+}
+
+SCENARIO(device_that_needs_8_seconds_costs_no_quorum)
+{
+	cluster_start(w, 2, /* freezes */ true, 8000);
+	w->node[0].pacemaker.device_works = true;
+	node_1_must_keep_quorum(w);
+	network_fails(w, "ab");
+	sim_stage_wait(w, 60000);
+	EXPECT(!w->node[1].on, "node 2 was not fenced");
+}
+
+/* The first level times out, and the second cuts node 2 off from storage and leaves it running. */
+SCENARIO(winner_regains_quorum_when_its_late_operation_succeeds)
+{
+	cluster_start(w, 2, /* freezes */ true, 65000);
+	w->node[0].pacemaker.device_works = w->setup.fabric_fencing = true;
+	network_fails(w, "ab");
+	sim_stage_wait(w, 66000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_OVER, 1, 2, 0) == 1, "the turn has not ended");
+	expect_winner(w, 1);
+	node_1_must_keep_quorum(w);
+	sim_stage_wait(w, 60000);
+}
+
+SCENARIO(first_operation_keeps_quorum_if_its_loss_would_stop_the_services)
+{
+	cluster_start(w, 2, /* freezes */ false, 65000);
+	w->node[0].pacemaker.device_works = w->node[0].pacemaker.serves = true;
+	node_1_must_keep_quorum(w);
+	network_fails(w, "ab");
+	sim_stage_wait(w, 90000);
+	EXPECT(!w->node[1].on, "node 2 was not fenced");
+}
+
+SCENARIO(services_are_not_stopped_for_a_partition_that_reaches_no_device)
+{
+	cluster_start(w, 2, /* freezes */ false, 1000);
+	w->setup.devices_in_group_0 = w->node[0].pacemaker.serves = true;
+	node_1_must_keep_quorum(w);
+	network_fails(w, "ab");
+	sim_stage_wait(w, 60000);
+}
+
+static void no_side_can_fence(struct sim_world *w, const char *groups, uint32_t serving,
+			      uint32_t handovers_wanted)
+{
+	cluster_start(w, (uint32_t)strlen(groups), /* freezes */ true, 3000);
+	sim_by_id(w, serving)->pacemaker.serves = true;
+	sim_stage_networks(w, groups);
+	sim_stage_wait(w, 120000);
+	EXPECT(sim_by_id(w, serving)->co.reported_quorate, "the services have no quorum");
+	EXPECT(handovers(w) == handovers_wanted, "the number of handovers is wrong");
+}
+
+SCENARIO(quorum_returns_to_the_services_if_no_side_can_fence)
+{
+	no_side_can_fence(w, "ab", 1, 2);
+}
+
+SCENARIO(quorum_stays_with_the_services_if_no_side_can_fence)
+{
+	no_side_can_fence(w, "ab", 2, 1);
+}
+
+SCENARIO(each_of_three_partitions_has_one_turn)
+{
+	no_side_can_fence(w, "abc", 2, 3);
+}
+
+SCENARIO(all_members_of_a_partition_give_up_quorum_before_the_handover)
+{
+	no_side_can_fence(w, "aabb", 2, 2);
+}
+
+SCENARIO(majority_with_services_keeps_quorum_although_it_cannot_fence)
+{
+	no_side_can_fence(w, "aab", 2, 0);
+}
+
+SCENARIO(majority_that_cannot_fence_gives_way_to_the_services)
+{
+	no_side_can_fence(w, "aab", 3, 1);
+}
+
+/* The protocol's knowledge of the partition is lost, as it is when qdiskd restarts. */
+SCENARIO(winner_that_has_forgotten_the_partition_still_passes_the_turn)
+{
+	cluster_start(w, 2, /* freezes */ true, 1000);
+	w->node[1].pacemaker.device_works = true;
+	network_fails(w, "ab");
+	w->node[0].d.engine.state.partition = (struct qd_partition){ 0 };
+	w->node[0].d.engine.state.turn = (struct qd_turn){ 0 };
+	sim_stage_wait(w, QD_TURN_MS + HANDOVER_MS + 2000);
+	EXPECT(!w->node[0].on, "node 1 was not fenced");
+}
