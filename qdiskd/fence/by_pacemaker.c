@@ -160,7 +160,7 @@ static enum fence_outcome history_outcome(struct fence_session *s,
 	result_log(s, fence_outcome_text(outcome));
 	if (outcome != FENCE_FAILED)
 		fence_log(
-			s, FENCE_MSG_REASON,
+			s, FENCE_MSG_STEP,
 			"fence %s: Pacemaker has fenced the node since its last heartbeat, so it is not fenced again",
 			s->task.name);
 	return outcome;
@@ -225,7 +225,7 @@ enum fence_outcome fence_pacemaker_wait(struct fence_session *s)
 	const uint64_t end_ms = clock_now_ms() + operation_limit_ms(s);
 	struct pacemaker_history history;
 
-	fence_log(s, FENCE_MSG_REASON,
+	fence_log(s, FENCE_MSG_STEP,
 		  "fence %s: Pacemaker is already fencing the node; waiting for the result",
 		  s->task.name);
 	do {
