@@ -133,6 +133,14 @@ static inline uint64_t qd_min_sync_timeout_ms(const struct qd_timings *timings)
 uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *timings, uint32_t interval_ms);
 
 /**
+ * Get the eviction_timeout that applies if neither interval nor tko is configured.
+ *
+ * @param params  supplies the timings, fast_failover, and corosync's token and consensus timeouts
+ * @return in milliseconds; see eviction_timeout_ms in struct qd_params
+ */
+uint32_t qd_default_eviction_timeout_ms(const struct qd_params *params);
+
+/**
  * Extend a duration by the worst-case clock drift between two nodes.
  *
  * The clock rates of running nodes are assumed to differ by less than one part in 2 * tko (the

@@ -72,12 +72,21 @@ static const char *path_hang_text(const struct qd_params *p, char *buffer, size_
 	return buffer;
 }
 
+/* Return the time from a node's death until it is declared dead. */
+static uint64_t verdict_ms(const struct qd_params *p)
+{
+	const uint64_t silent_ms = p->eviction_timeout_ms + 2 * (uint64_t)p->timings.interval_ms;
+	const uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
+
+	return p->waits_for_corosync && membership_ms > silent_ms ? membership_ms : silent_ms;
+}
+
 void check_timing_chart(const struct qd_params *p, const char *prefix, char text[CHECK_CHART_BYTES])
 {
 	const struct qd_timings *t = &p->timings;
 	uint64_t interval_ms = t->interval_ms,
 		 membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
-	uint64_t failure_ms = p->eviction_timeout_ms + 2 * interval_ms,
+	uint64_t failure_ms = verdict_ms(p),
 		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * interval_ms;
 	const uint32_t short_ms = qd_short_consensus_ms(p);
 	const uint64_t death_ms = short_ms ? (uint64_t)p->token_ms + short_ms : membership_ms;

@@ -9,15 +9,22 @@
  *
  * If the master loses power:
  *
+ *	2200	The election of a successor begins. The winner waits.
+ *	6200	eviction_timeout has passed, but the master is still a member.
+ *	6600	Corosync forms the new membership. The master is declared dead, and fencing begins.
+ *		The successor becomes master, and the membership is quorate.
+ *
+ * If the master loses power, and fast_failover is set:
+ *
  *	1600	Corosync's consensus timeout is shortened to 401 ms.
- *	2200	A successor has been elected, and waits.
+ *	2200	The election of a successor begins. The winner waits.
  *	3000	eviction_timeout: the master is declared dead, and fencing begins.
  *	3400	Corosync forms the new membership. The successor becomes master, even if the
  *		fencing has not finished, and the membership is quorate.
  *
  * If only the master's path to the quorum disk hangs:
  *
- *	 750	The master reports the failure over corosync, so it is not declared dead.
+ *	1550	The master reports the failure over corosync, so it is not declared dead.
  *	6200	withdraw_timeout: it withdraws its vote. If its daemon had died, the vote would
  *		expire now instead (the constraint device-timeout-max).
  *	6400	heartbeat_timeout: it begins a new incarnation, and its peers may replace it.
@@ -201,8 +208,15 @@ static void check_token(struct resolver *l)
 		      (unsigned long long)(recovery_ms + t->interval_ms));
 }
 
+/* Return true if the successor of a silent master is elected before that master's heartbeat_timeout.
+ * The election then ends at the token timeout. */
+static bool elects_early(const struct qd_params *p)
+{
+	return p->eviction_timeout_ms < qd_heartbeat_timeout_ms(&p->timings);
+}
+
 /* Return the longest time for which votes are held while a dead master is replaced. The hold begins
- * with the election of the successor, shortly before eviction_timeout. If fencing is slow, it lasts
+ * with the election of the successor, shortly before the token timeout. It can last
  * until the master's heartbeat_timeout. The constraint device-timeout-min requires that the votes
  * do not expire meanwhile. */
 static uint64_t held_ms(const struct qd_params *p)
@@ -211,13 +225,12 @@ static uint64_t held_ms(const struct qd_params *p)
 		 heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&p->timings);
 	uint64_t election_ms = (p->timings.master_wait + 4) * interval_ms;
 
-	return p->eviction_timeout_ms < heartbeat_timeout_ms
-		       ? heartbeat_timeout_ms - p->eviction_timeout_ms + election_ms + interval_ms
-		       : election_ms;
+	return elects_early(p) ? heartbeat_timeout_ms - p->token_ms + election_ms + interval_ms
+			       : election_ms;
 }
 
 /* Warn if corosync may end the sync phase that follows a master's death before a successor can
- * vote. That cannot happen if a silent master is declared dead at the token timeout. Otherwise the
+ * vote. That cannot happen if the successor is elected by the token timeout. Otherwise the
  * election begins only at heartbeat_timeout. The default timings put that before the new membership,
  * but not if they were fitted to a device_timeout for a longer token. */
 static void check_sync_outlasts_election(struct resolver *l)
@@ -229,7 +242,7 @@ static void check_sync_outlasts_election(struct resolver *l)
 	const struct qd_timings for_token =
 		timings_from_settings(&l->settings, p->token_ms, p->consensus_ms);
 
-	if (p->eviction_timeout_ms <= p->token_ms ||
+	if (elects_early(p) || p->eviction_timeout_ms <= p->token_ms ||
 	    membership_ms + p->sync_timeout_ms >= successor_ms)
 		return;
 	if (p->device_timeout_ms > qd_withdraw_timeout_ms(&for_token))
@@ -294,19 +307,45 @@ uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *t, uint32_t interva
 	return larger(10, 2 * (t->master_wait + 1)) * (uint64_t)interval_ms;
 }
 
-/* Return eviction_timeout. It equals the token timeout if that is long enough to distinguish a dead
- * node from a hanging path, and is otherwise at least heartbeat_timeout. With explicit timings it
- * equals heartbeat_timeout, as in CMAN. */
+uint32_t qd_default_eviction_timeout_ms(const struct qd_params *p)
+{
+	const struct qd_timings *t = &p->timings;
+	const uint32_t withdraw_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(t);
+	uint32_t ms;
+
+	/* Such a token timeout is too short to distinguish a dead node from a hanging path. */
+	if (p->token_ms < qd_min_eviction_timeout_ms(t, t->interval_ms))
+		return larger((uint32_t)qd_heartbeat_timeout_ms(t), p->token_ms);
+	if (p->fast_failover)
+		return p->token_ms;
+
+	/* The timeout must have passed when corosync drops a dead node, so that fencing can begin at
+	 * once. The peers notice the last sign of life up to an interval late, and corosync may have
+	 * seen its token for the last time about an interval before the death. */
+	ms = p->token_ms + p->consensus_ms - 2 * t->interval_ms;
+	return larger(p->token_ms, ms < withdraw_timeout_ms ? ms : withdraw_timeout_ms);
+}
+
+/* Return eviction_timeout. With explicit timings it equals heartbeat_timeout, as in CMAN. */
 static uint32_t eviction_timeout_ms(const struct resolver *l)
 {
-	const struct qd_params *p = l->params;
-	uint32_t heartbeat_timeout_ms = (uint32_t)qd_heartbeat_timeout_ms(&p->timings);
-
 	if (timings_are_explicit(&l->settings))
-		return heartbeat_timeout_ms;
-	return p->token_ms >= qd_min_eviction_timeout_ms(&p->timings, p->timings.interval_ms)
-		       ? p->token_ms
-		       : larger(heartbeat_timeout_ms, p->token_ms);
+		return (uint32_t)qd_heartbeat_timeout_ms(&l->params->timings);
+	return qd_default_eviction_timeout_ms(l->params);
+}
+
+/* State what fast_failover costs. With explicit timings, tko limits a pause in either case. */
+static void check_fast_failover(struct resolver *l)
+{
+	const struct qd_params *p = l->params;
+
+	if (!p->fast_failover || timings_are_explicit(&l->settings))
+		return;
+	finding_attribute_warning(l, "fast_failover",
+				  "a node that pauses for %u ms, or loses both the network and the "
+				  "quorum disk for that long, is fenced; without this setting, the "
+				  "cluster tolerates about %u ms",
+				  p->eviction_timeout_ms, p->token_ms + p->consensus_ms);
 }
 
 uint32_t path_timeout_from_settings(const struct timing_settings *s)
@@ -379,6 +418,7 @@ static void resolve_timeouts(struct resolver *l)
 	uint32_t slowest_ms = 0;
 
 	p->eviction_timeout_ms = eviction_timeout_ms(l);
+	check_fast_failover(l);
 	p->path_timeout_ms = path_timeout_ms(l);
 	p->lease_ms = QD_LEASE_MS;
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
@@ -483,7 +523,8 @@ static void resolve_policy(struct resolver *l)
 	p->heuristic_count = c->heuristic_count;
 	p->reboot = or_default(c->reboot, 1) != 0;
 	p->allow_kill = or_default(c->allow_kill, 1) != 0;
-	p->fast_failover = or_default(c->fast_failover, 1) != 0;
+	p->fast_failover = or_default(c->fast_failover, 0) != 0;
+	p->waits_for_corosync = !p->fast_failover && !timings_are_explicit(&l->settings);
 	p->watchdog = c->watchdog[0] != '\0';
 	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
 	p->fencing = c->fence != QD_FENCE_OFF;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Shorten corosync's consensus timeout while the only peer is silent, so that a dead node is not
- * waited for.
+ * waited for. This is part of the setting fast_failover.
  *
  * When corosync has lost its token, it waits for the consensus timeout before it forms a membership
  * without the missing node. That wait lets the cluster survive a short network outage, but is more

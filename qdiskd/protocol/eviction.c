@@ -167,23 +167,26 @@ static bool may_evict(const struct qd_state *s)
 	return s->cs.connected && s->cs.quorate;
 }
 
-/* A successor may take over between two ticks, before the old master's heartbeat_timeout. Its first
- * block as master must evict the old one, which could otherwise resume and contest the role. */
-static void evict_replaced_master(struct qd_state *s, uint64_t wall_s, struct qd_actions *out)
+/* Evict and fence the dead nodes that corosync has dropped, without waiting for a tick.
+ *
+ * That shortens the failover. In addition, a successor may take over between two ticks, before the
+ * old master's heartbeat_timeout. Its first block as master must evict the old one, which could
+ * otherwise resume and contest the role. */
+static void evict_dropped_peers(struct qd_state *s, const struct qd_input *in,
+				struct qd_actions *out)
 {
 	for_each_node (id, may_evict(s) ? peers(s) & ~s->cs.members : 0) {
-		const struct qd_peer *m = peer_of(s, id);
-
-		if (m->block.state == QD_STATE_MASTER && !peer_evicted(m) &&
-		    peer_is_dead_and_dropped(s, id))
-			evict_peer(s, id, wall_s, out);
+		if (peer_evicted(peer_of(s, id)) || !peer_is_dead_and_dropped(s, id))
+			continue;
+		evict_peer(s, id, in->wall_s, out);
+		fence_peer_step(s, id, in, out);
 	}
 }
 
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	if (!in->tick) {
-		evict_replaced_master(s, in->wall_s, out);
+		evict_dropped_peers(s, in, out);
 		return;
 	}
 	for_each_node (id, peers(s)) {

@@ -4,7 +4,8 @@
  * A peer whose heartbeats time out only loses its vote and the master role, because it may
  * merely have lost its path to the disk. It is dead if it gives no sign of life at all for too
  * long, or if it stays without the disk for path_timeout. Signs of life are a new heartbeat,
- * being part of a newly formed membership, and a liveness message. See qdisk-protocol(7),
+ * being part of a newly formed membership, and a liveness message. By default, a silent member is
+ * left to corosync, and is dead as soon as corosync has dropped it. See qdisk-protocol(7),
  * "Failure detection". */
 #include "internal.h"
 
@@ -246,6 +247,13 @@ static uint64_t extended_timeout_ms(const struct qd_state *s, uint64_t timeout_m
 	return lifetime_ms > timeout_ms ? lifetime_ms : timeout_ms;
 }
 
+/* Return true if corosync decides how long the peer may be silent. A pause that the cluster would
+ * survive without a quorum disk then gets no node fenced. */
+static bool left_to_corosync(const struct qd_state *s, uint32_t id)
+{
+	return s->params.waits_for_corosync && qd_has(s->cs.members, id);
+}
+
 /* Decide whether a peer is dead and may be evicted. Missing heartbeats are not enough, because
  * the peer may only have lost its path to the disk. */
 static bool peer_is_dead(const struct qd_state *s, uint32_t id)
@@ -271,6 +279,11 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	if (s->cycle.start_ms < last_alive_ms(s, m) + timeout_ms)
 		timeout_ms = extended_timeout_ms(s, timeout_ms);
 
+	/* Corosync drops a silent member long before vote_lifetime. If it forms no membership at all,
+	 * the peer must still be fenced before its voting mark expires. */
+	if (left_to_corosync(s, id))
+		timeout_ms = extended_timeout_ms(s, timeout_ms);
+
 	if (peer_evicted(m))
 		return true; /* a master has already decided */
 
@@ -289,7 +302,9 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	 * and no other running peer may see it. */
 	if (!m->readable && (qd_has(s->cs.members, id) || seen_by_others(s, id)))
 		return false;
-	if (path_timeout_expired(s, id) || unresponsive_ms(s, id) >= timings.eviction_timeout_ms)
+	if (path_timeout_expired(s, id))
+		return true;
+	if (!left_to_corosync(s, id) && unresponsive_ms(s, id) >= timings.eviction_timeout_ms)
 		return true;
 	return m->timed_out &&
 	       s->cycle.start_ms >= evidence_valid_until_ms(s, m, m->last_alive_ms) + timeout_ms;
@@ -305,16 +320,16 @@ bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id)
 	return m->dead && m->readable && !qd_has(s->cs.members, id);
 }
 
-/* Return true if the master will be declared dead within the duration of an election. The
- * election then starts early, so that the successor can take over as soon as the master is
- * fenced. The master must also have been unresponsive for longer than an election takes. */
+/* Return true if the master will have been unresponsive for the token timeout by the end of an
+ * election. The election then starts early, so that the successor can take over as soon as the
+ * master is fenced or dropped, even on a slow disk. The master must also have been unresponsive for
+ * longer than an election takes. */
 static bool master_about_to_be_dead(const struct qd_state *s, uint32_t id)
 {
 	uint64_t election_ms =
 		((uint64_t)s->params.timings.master_wait + 1) * s->params.timings.interval_ms;
 
-	return unresponsive_ms(s, id) + election_ms >=
-		       advertised_timings(peer_of(s, id), &s->params).eviction_timeout_ms &&
+	return unresponsive_ms(s, id) + election_ms >= peer_suspect_after_ms(s, id) &&
 	       unresponsive_ms(s, id) > election_ms;
 }
 

@@ -277,8 +277,8 @@ static bool surely_armed(const struct qd_peer *m)
  * its partition may have seen later signs of life, so heartbeat_timeout is always used. The peer's
  * clock may be slower by 1 part in 2 * tko. A survivor lease adds its duration.
  *
- * Example with interval 200 ms, tko 32, eviction_timeout 3000 ms and a watchdog timeout of 4000 ms,
- * in local time since the last sign of life:
+ * Example with fast_failover, interval 200 ms, tko 32, eviction_timeout 3000 ms and a watchdog
+ * timeout of 4000 ms, in local time since the last sign of life:
  *   - 2844 ms: the last pet, at 3000 - 200 = 2800 ms by the peer's clock;
  *   - 6907 ms: the watchdog fires, 4000 ms later by the peer's clock;
  *   - 7110 ms: this wait ends, (4000 + 3000) * (1 + 1/64). */

@@ -101,6 +101,12 @@ struct peer_timings {
 /** Return the timings that a peer advertises, with local values from `p` for any that it lacks. */
 struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_params *p);
 
+/**
+ * Return the time, in milliseconds, after which the partition prepares to do without a silent peer.
+ * That is the token timeout, or the peer's eviction_timeout if it is shorter.
+ */
+uint32_t peer_suspect_after_ms(const struct qd_state *s, uint32_t id);
+
 /** Return the peer's interval in local ticks, rounded up: the ticks that make one missed update. */
 uint32_t peer_interval_ticks(const struct qd_peer *m, const struct qd_params *p);
 
@@ -484,8 +490,8 @@ bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);
 
 /**
- * Decide for each peer whether it is dead. Call this at ticks. See qdisk-protocol(7),
- * "Failure detection".
+ * Decide for each peer whether it is dead. Call this at ticks, and in every cycle of a sync phase.
+ * See qdisk-protocol(7), "Failure detection".
  */
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
@@ -558,7 +564,7 @@ bool partition_bids_early(const struct qd_state *s);
 void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/eviction.c ---- */
-/** Evict, kill and fence peers as necessary. Does nothing unless the cycle is a tick. */
+/** Evict, kill and fence peers as necessary. Between ticks, only dropped peers are handled. */
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /** Return the peers whose eviction notices this node's next block must publish. */
@@ -568,7 +574,7 @@ qd_mask notices_to_publish(const struct qd_state *s);
 void notices_written(struct qd_state *s);
 
 /* ---- qdiskd/protocol/fence.c ---- */
-/** Start, cancel or advance the fencing of one peer. Call this at ticks. */
+/** Start, cancel or advance the fencing of one peer. Call this after a successful read. */
 void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 		     struct qd_actions *out);
 

@@ -405,7 +405,7 @@ static bool fences_with_disk(const struct qd_state *s)
 }
 
 /* Return how long to wait before fencing a missing peer. The winning partition fences first,
- * after eviction_timeout; any other waits for vote_expiry_wait. If neither node of a pair was
+ * after a token timeout; any other waits for vote_expiry_wait. If neither node of a pair was
  * master, the higher ID waits twice as long, so that they do not fence each other
  * simultaneously. */
 static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
@@ -415,7 +415,7 @@ static uint64_t fence_wait_ms(const struct qd_state *s, uint32_t id)
 	const bool goes_second = !fences_with_disk(s) && id < s->params.node_id && !was_master;
 
 	if (wins(s) && !fences_with_disk(s))
-		return advertised_timings(m, &s->params).eviction_timeout_ms;
+		return peer_suspect_after_ms(s, id);
 	return qd_guard_expiry_wait_ms(&s->guard, &s->params, id) * (goes_second ? 2 : 1);
 }
 

@@ -106,6 +106,13 @@ struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_
 	return timings;
 }
 
+uint32_t peer_suspect_after_ms(const struct qd_state *s, uint32_t id)
+{
+	const uint32_t ms = advertised_timings(peer_of(s, id), &s->params).eviction_timeout_ms;
+
+	return ms < s->params.token_ms ? ms : s->params.token_ms;
+}
+
 uint32_t peer_interval_ticks(const struct qd_peer *m, const struct qd_params *p)
 {
 	return rounded_up(advertised_timings(m, p).interval_ms, p->timings.interval_ms);

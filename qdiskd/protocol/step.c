@@ -369,8 +369,11 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 		s->role_ticks++;
 		s->membership.ticks++;
 		split_disk_update(s, in->now_ms, out);
-		detect_failures(s, in->now_ms, out);
 	}
+
+	/* The verdict on a node that corosync has just dropped must not wait for a tick. */
+	if (in->tick || s->cs.syncing)
+		detect_failures(s, in->now_ms, out);
 	rank_step(s, in->now_ms, out);
 	partition_step(s, in, out);
 	turn_step(s, in, out);

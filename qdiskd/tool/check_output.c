@@ -29,7 +29,9 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 		  qd_withdraw_timeout_ms(&p->timings) },
 		{ "heartbeat_timeout", "a node without heartbeats may be replaced",
 		  qd_heartbeat_timeout_ms(&p->timings) },
-		{ "eviction_timeout", "an unresponsive node may be fenced",
+		{ "eviction_timeout",
+		  p->waits_for_corosync ? "a silent node may be fenced once corosync drops it"
+					: "an unresponsive node may be fenced",
 		  p->eviction_timeout_ms },
 		{ "path_timeout", "a node without disk access is evicted", p->path_timeout_ms },
 		{ "token", "corosync suspects a node failure", p->token_ms },

@@ -72,7 +72,7 @@ rig_start 3 token= default_times=1 label=demo
 say "# mkqdisk -c /dev/qlun -l demo"
 mkqdisk_in 1 -y -c /dev/qlun -l demo 2>&1 | grep -E "^(mkqdisk|Writing)" | excerpt
 say "" "The timeouts are the defaults for three nodes. qdiskd writes a heartbeat every $CONF_INTERVAL_MS ms." \
-	"A node is declared dead after $CONF_TOKEN_MS ms without a sign of life on the disk or the network."
+	"A node that is silent on the disk and the network is declared dead when corosync drops it."
 
 title "Three nodes start corosync and qdiskd"
 corosync_start 1 2 3

@@ -21,7 +21,8 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->status_file[0] = conf->status_file ? 's' : '\0';
 	c->fence = QD_FENCE_AUTO;
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
-	c->min_score = c->reboot = c->allow_kill = c->fast_failover = QD_UNSET;
+	c->min_score = c->reboot = c->allow_kill = QD_UNSET;
+	c->fast_failover = conf->fast_failover;
 	c->tko_up = c->upgrade_wait = c->master_wait = QD_UNSET;
 	c->interval_ms = conf->slow ? 500 : QD_UNSET;
 	c->tko = conf->slow ? 20 : QD_UNSET;
@@ -160,6 +161,7 @@ void sim_tasks_begin(struct sim_world *w)
 				     .outage_mode = w->setup.outage_mode };
 	if (w->setup.consensus_ms != qd_default_consensus_ms(w->setup.token_ms))
 		w->conf.consensus_ms = w->setup.consensus_ms;
+	w->conf.fast_failover = w->setup.fast_failover;
 	w->conf.one_file = habit(w, &w->plan, 500);
 	w->conf.status_file = habit(w, &w->plan, 500);
 	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
@@ -337,6 +339,7 @@ static void heuristic(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
 	w->conf.heuristic = !w->conf.heuristic;
+	w->conf.fast_failover = !w->conf.fast_failover; /* the same reload changes both */
 	w->conf.outage_mode = w->setup.outage_mode && sim_rng_chance(&w->plan, 500);
 }
 

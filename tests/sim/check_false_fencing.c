@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The property no-false-fencing: a node is not fenced, evicted or reset if it has shown that it is
  * alive within the last eviction_timeout. qdisk-safety(7) defines the property and its
- * exemptions. */
+ * exemptions. The property no-eviction-of-silent-member has the same exemptions, and is checked here
+ * too. */
 #include "sim.h"
 
 /* A path_timeout of 0 is the default if interval or tko is set explicitly. */
@@ -191,6 +192,23 @@ static bool wins_without_disk(const struct sim_node *by, const struct sim_node *
 	       !qd_has(by->co.members, victim->id);
 }
 
+/* no-eviction-of-silent-member: without fast_failover, `by` leaves a silent node to corosync. The
+ * property applies if that node has been a member ever since its last heartbeat, at `heartbeat`. It
+ * ends after vote_lifetime, when the assumption stalled-node-is-fenced takes precedence. */
+static void check_silent_member(struct sim_world *w, const struct sim_node *by,
+				const struct sim_node *victim, uint64_t heartbeat)
+{
+	const struct qd_state *s = &by->d.engine.state;
+
+	if (s->params.fast_failover || !qd_has(by->co.members & s->cs.members, victim->id))
+		return;
+	if (victim->unprotected_at[by->index] >= heartbeat)
+		return;
+	if (w->now - heartbeat < sim_drifted(w, 1000 * qd_vote_lifetime_ms(&by->d.params)))
+		sim_fail(w, "no-eviction-of-silent-member", victim->id,
+			 "is evicted or fenced before corosync has dropped it");
+}
+
 /* Check a decision of `by` to evict or fence the victim. `by` is NULL if the victim self-fences or
  * its watchdog fires. The victim dates a heartbeat from the start of the write. */
 void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
@@ -222,8 +240,11 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	    (by && wins_without_disk(by, victim)))
 		return;
 	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
-	if (w->now - last_alive >= least)
+	if (w->now - last_alive >= least) {
+		if (by)
+			check_silent_member(w, by, victim, heartbeat);
 		return;
+	}
 	sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago",
 		      (w->now - last_alive) / 1000, 0, 0);
 	sim_fail(w, "no-false-fencing", victim->id, what);

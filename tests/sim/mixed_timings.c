@@ -18,6 +18,9 @@ void sim_times_draw(struct sim_world *w, struct sim_rng *rng, struct qd_params *
 	} while (t->interval_ms < QD_INTERVAL_MS_MIN || 3 * t->interval_ms > p->device_timeout_ms ||
 		 qd_withdraw_timeout_ms(t) < p->device_timeout_ms ||
 		 qd_min_sync_timeout_ms(t) > p->sync_timeout_ms);
+
+	/* Each new set of timings also chooses the node's fast_failover. */
+	p->fast_failover = (t->tko + t->tko_up) % 2;
 	sim_derive_timeouts(&w->setup, p);
 }
 

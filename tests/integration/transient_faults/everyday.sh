@@ -200,13 +200,19 @@ lun_trouble() {
 two_nodes() {
 	cluster_is 2 votes=1 votes_unset=1
 	paths_hang "" "master, vote" master follower
-	row "follower stands still for 2.5 s" nothing follower node_is_paused follower 2.5
-	row_long "master stands still for 2.5 s" nothing master node_is_paused master 2.5
-	row_long "both stand still for 2.5 s, in turn" nothing - all_stand_still 2.5
+	row "master stands still for 5 s" nothing master node_is_paused master 5
+	row_long "follower stands still for 5 s" nothing follower node_is_paused follower 5
+	row_long "both stand still for 5 s, in turn" nothing - all_stand_still 5
 	lun_trouble ""
 	row_long "daemon of the master is killed, away for 5 s" "master, vote" master daemon_away master kill 5
 	row_long "daemon of the follower is killed, away for 5 s" "its vote" follower daemon_away follower kill 5
 	row_long "daemon of the follower stops, away for 5 s" "its vote" follower daemon_away follower stop 5
+}
+
+fast_failover() {
+	cluster_is 2 votes=1 votes_unset=1 'quorumd=fast_failover="1"'
+	row_long "follower stands still for 2.5 s, fast_failover" nothing follower node_is_paused follower 2.5
+	row_long "master stands still for 2.5 s, fast_failover" nothing master node_is_paused master 2.5
 }
 
 gateway() {
@@ -245,7 +251,7 @@ pacemaker() {
 three_nodes() {
 	cluster_is 3 votes=2 votes_unset=1
 	paths_hang ", of three" "master, vote" master follower
-	row "follower stands still for 2.5 s, of three" nothing follower node_is_paused follower 2.5
+	row "follower stands still for 5 s, of three" nothing follower node_is_paused follower 5
 	lun_trouble ", of three"
 }
 
@@ -258,11 +264,13 @@ some_shut_down() {
 	cluster_is 3 votes=2 votes_unset=1
 	DOWN=3
 	paths_hang ", one of three down" "master, vote" master follower
+	row_long "master stands still for 5 s, one of three down" nothing master node_is_paused master 5
 }
 
 gateway
 two_nodes
 if [ -n "${RIG_LONG:-}" ]; then
+	fast_failover
 	some_shut_down
 	three_nodes
 	clocks_and_disks

@@ -16,6 +16,7 @@ static struct sim_setup setup_with(uint32_t nodes, enum fence_device fencing)
 	s.fabric_fencing = fencing == FABRIC;
 	s.fence_ok_per_mille = fencing == FAILING_DEVICE ? 0 : 1000;
 	s.fencing = fencing != NO_FENCING;
+	s.fast_failover = true;
 	return s;
 }
 
@@ -62,9 +63,10 @@ SCENARIO(survivors_keep_quorum_with_any_consensus_timeout)
 {
 	static const uint32_t consensus_ms[] = { 100, 600, 2000, 3600, 9000 };
 
-	for (uint32_t i = 0; i < 2 * 5 * FENCING_KINDS; i++) {
-		struct sim_setup s = setup_with(2 + i % 2, (enum fence_device)(i / 10));
+	for (uint32_t i = 0; i < 2 * 5 * 2 * FENCING_KINDS; i++) {
+		struct sim_setup s = setup_with(2 + i % 2, (enum fence_device)(i / 20));
 
+		s.fast_failover = i / 10 % 2;
 		s.consensus_ms = consensus_ms[i / 2 % 5];
 		sim_stage(w, s);
 		dies(w, 0);

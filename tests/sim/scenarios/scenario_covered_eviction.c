@@ -10,6 +10,7 @@ static void evict_during_hanging_write(struct sim_world *w)
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *victim = &w->node[1];
 
+	s.fast_failover = true;
 	s.fence_ok_per_mille = 0;
 	sim_stage(w, s);
 	AWAIT(victim->own_writes, 20);

@@ -266,7 +266,7 @@ SCENARIO(checker_accepts_watchdog_reset_if_an_unreadable_slot_prevents_liveness_
 {
 	struct sim_setup s = sim_stage_default_times(4);
 
-	s.watchdog = true;
+	s.watchdog = s.fast_failover = true;
 	sim_stage(w, s);
 	sim_corosync_stop(w, &w->node[3], /* clean */ true);
 	for (uint32_t i = 0; i < 4; i++)

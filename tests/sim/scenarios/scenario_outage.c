@@ -308,6 +308,7 @@ SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
 
 	s.outage_mode = true;
 	s.fencing = false;
+	s.fast_failover = true; /* node 1 then reports its failed disk within a second */
 	sim_stage(w, s);
 	sim_stage_pass(w, 20 * SECOND);
 	sim_stage_networks(w, "ab");

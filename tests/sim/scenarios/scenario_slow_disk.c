@@ -32,6 +32,7 @@ static struct sim_setup setup_of(uint32_t run)
 	struct sim_setup s = sim_stage_default_times(2 + run % 2);
 
 	s.seed = 1 + run;
+	s.fast_failover = run / 8 % 2;
 	s.outage_mode = true;
 	return s;
 }
@@ -134,7 +135,10 @@ SCENARIO(disk_is_not_reported_as_failed_while_requests_take_up_to_300_ms)
 		const struct qd_state *state = &w->node[0].d.engine.state;
 		uint64_t reported_ms;
 
-		stage_slow(w, setup_of(i), quorum_is_kept[i]);
+		struct sim_setup s = setup_of(i);
+
+		s.fast_failover = true; /* this setting has the shorter reporting delay */
+		stage_slow(w, s, quorum_is_kept[i]);
 		reported_ms = state->liveness.disk_failure_reported_ms;
 		sim_stage_wait(w, 30000);
 		EXPECT(state->liveness.disk_failure_reported_ms == reported_ms,

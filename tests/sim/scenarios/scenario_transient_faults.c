@@ -72,9 +72,11 @@ SCENARIO(path_hang_of_30_s_causes_no_fencing)
 /* The node's services still run, and it may be in the middle of fencing another node. */
 SCENARIO(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 {
-	for (uint32_t i = 0; i < 2; i++) {
+	for (uint32_t run = 0; run < 4; run++) {
+		const uint32_t i = run % 2;
 		struct sim_setup s = sim_stage_default_times(2);
 
+		s.fast_failover = run / 2;
 		s.stall_reset = false; /* nothing but fencing resets the node */
 		sim_stage(w, s);
 		sim_daemon_kill(w, &w->node[i]);
@@ -90,7 +92,8 @@ SCENARIO(node_with_hung_path_is_not_fenced_when_another_node_dies)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
-	for (s.seed = 1; s.seed <= 10; s.seed++) {
+	for (s.seed = 1; s.seed <= 20; s.seed++) {
+		s.fast_failover = s.seed <= 10;
 		sim_stage(w, s);
 		w->node[1].hang_until = in_seconds(w, 6);
 		sim_power_off(w, &w->node[2], "dies");
@@ -145,12 +148,115 @@ SCENARIO(node_pause_shorter_than_the_token_causes_no_fencing)
 	}
 }
 
+static void expect_quorum_from_now(struct sim_world *w, sim_set machines)
+{
+	w->goal.quorate = machines;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "quorum-across-failover";
+}
+
+/* Pause the node, or pull the cable that carries both its corosync traffic and its disk I/O. Expect
+ * that the machines in `running` are unharmed, and quorate throughout. */
+static void expect_silence_is_tolerated(struct sim_world *w, uint32_t index, bool cable,
+					uint64_t ms, sim_set running)
+{
+	const uint64_t begin = w->now;
+	char networks[] = "aaa";
+
+	expect_quorum_from_now(w, running);
+	networks[index] = 'b';
+	if (cable) {
+		w->node[index].hang_until = begin + 1000 * ms;
+		sim_stage_networks(w, networks);
+	} else {
+		sim_freeze(w, &w->node[index]);
+	}
+	sim_stage_wait(w, ms);
+	if (cable)
+		sim_stage_networks(w, "aaa");
+	else
+		sim_thaw(w, &w->node[index]);
+	expect_no_disruption(w, 20, running);
+	EXPECT(!(machines_off(w) & running), "the node is reset");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_NODE_MISSED, 0, index + 1, begin),
+	       "nobody missed the node");
+	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_NODE_DEAD, 0, 0, begin),
+	       "a node is declared dead");
+	EXPECT(sim_master(w), "there is no master");
+}
+
+/* The bits of `i` select the node, the fault, the size of the cluster, and the other settings. */
+SCENARIO(silence_that_corosync_tolerates_does_no_harm)
+{
+	for (uint32_t i = 0; i < 32; i++) {
+		struct sim_setup s = sim_stage_default_times(2 + (i >> 2 & 1));
+
+		s.watchdog = s.master_wins = i >> 3 & 1;
+		s.outage_mode = i >> 4 & 1;
+		s.poison_pill = s.watchdog && !s.outage_mode;
+		for (uint64_t ms = 2900; ms <= 6100; ms += 800) {
+			s.seed++;
+			sim_stage(w, s);
+			expect_silence_is_tolerated(w, i & 1, i >> 1 & 1, ms, (1u << s.nodes) - 1);
+		}
+	}
+}
+
+/* The two remaining nodes need the vote, so the silent one must not withdraw it. */
+SCENARIO(silence_of_5_s_keeps_quorum_with_one_of_three_nodes_down)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	for (uint32_t i = 0; i < 4; i++) {
+		for (uint64_t ms = 2800; ms <= 5800; ms += 500) {
+			s.seed++;
+			sim_stage(w, s);
+			sim_power_off(w, &w->node[2], "dies");
+			sim_stage_wait(w, 30000);
+			expect_silence_is_tolerated(w, i & 1, i >> 1, ms, 3);
+		}
+	}
+}
+
+/* The pause outlasts heartbeat_timeout, so only the membership protects the node. */
+SCENARIO(longer_consensus_timeout_lets_a_longer_pause_pass)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.consensus_ms = 9000;
+	for (uint32_t i = 0; i < 4; i++) {
+		sim_stage(w, s);
+		expect_silence_is_tolerated(w, i & 1, i >> 1, 11000, 3);
+	}
+}
+
+SCENARIO(node_that_dies_is_fenced_as_soon_as_corosync_drops_it)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	for (s.seed = 1; s.seed <= 20; s.seed++) {
+		const struct sim_node *survivor = &w->node[1 - s.seed % 2];
+		uint64_t begin, at;
+
+		sim_stage(w, s);
+		begin = w->now;
+		sim_power_off(w, &w->node[s.seed % 2], "dies");
+		expect_quorum_from_now(w, 1u << survivor->index);
+		sim_stage_wait(w, 20000);
+		at = sim_stage_log_time(w, QD_LOGMSG_FENCE_START, 0, begin);
+		EXPECT(survivor->co.ring_at >= begin + 6000000, "corosync's timeouts have changed");
+		EXPECT(at >= survivor->co.ring_at, "fencing begins before the new membership");
+		EXPECT(at <= survivor->co.ring_at + 100000, "fencing begins late");
+	}
+}
+
 /* The pause is longer than the token timeout, and fencing fails. A successor is elected but has to
  * wait. */
 SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
+	s.fast_failover = true;
 	s.fence_ok_per_mille = 0;
 	for (s.seed = 1; s.seed <= 10; s.seed++) {
 		sim_stage(w, s);
@@ -163,12 +269,15 @@ SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 	}
 }
 
-SCENARIO(node_that_dies_is_fenced_after_the_token)
+SCENARIO(node_that_dies_is_fenced_after_the_token_with_fast_failover)
 {
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.fast_failover = true;
 	for (uint32_t i = 0; i < 2; i++) {
 		uint64_t begin, at;
 
-		sim_stage(w, sim_stage_default_times(2));
+		sim_stage(w, s);
 		begin = w->now;
 		sim_power_off(w, &w->node[i], "dies");
 		sim_stage_pass(w, 20 * SECOND);
@@ -245,6 +354,7 @@ SCENARIO(master_that_recovers_during_its_replacement_causes_no_split_brain)
 
 	s.fence_min_ms = s.fence_max_ms = 12000;
 	s.consensus_ms = 1000;
+	s.fast_failover = true;
 	for (s.seed = 1; s.seed <= 8; s.seed++) {
 		for (uint32_t back_ms = 3900; back_ms < 6700; back_ms += 20) {
 			sim_stage(w, s);

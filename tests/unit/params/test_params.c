@@ -23,7 +23,7 @@ TEST(default_timings_yield_the_documented_timeouts, three)
 	assert_int_equal(qd_heartbeat_timeout_ms(&params.timings), 6400);
 	assert_int_equal(qd_startup_cycles(&params.timings), 8);
 	assert_int_equal(qd_min_sync_timeout_ms(&params.timings), 3000);
-	assert_int_equal(params.eviction_timeout_ms, 3000);
+	assert_int_equal(params.eviction_timeout_ms, 6200);
 	assert_int_equal(params.path_timeout_ms, 150000);
 	assert_int_equal(params.score_stable_ms, 2000);
 	assert_int_equal(qd_vote_lifetime_ms(&params), 6200 + 3000 + 3600 + 3000);
@@ -72,6 +72,9 @@ TEST(watchdog_timeout_is_rounded_up_to_whole_seconds, three)
 	(void)strcpy(config.watchdog, "/dev/watchdog");
 	assert_accepted();
 	assert_true(params.watchdog && params.self_fence_on_timeout);
+	assert_int_equal(qd_watchdog_timeout_s(&params), 7); /* 6.6 s */
+	config.fast_failover = 1;
+	assert_accepted();
 	assert_int_equal(qd_watchdog_timeout_s(&params), 4); /* 3.4 s */
 	explicit_timings();
 	assert_accepted();
@@ -116,7 +119,7 @@ TEST(sync_timeout_that_ends_before_the_election_is_a_warning, two)
 	assert_false(found(QD_SEV_WARNING, (const char *const[]){ "lost briefly", NULL }));
 }
 
-/* The master is declared dead at the token timeout, and replaced once corosync has dropped it. */
+/* The successor is elected by the token timeout, and takes over once corosync drops the master. */
 TEST(short_consensus_needs_no_other_device_timeouts, two)
 {
 	cs_config.token_ms = 3000;
@@ -160,7 +163,8 @@ TEST(minimum_device_timeout_is_checked_without_corosync_too, three)
 
 CASE(explicit_timings_select_the_eviction_and_path_timeouts_of_cman, three, explicit_timings(),
      assert_accepted(), is(params.eviction_timeout_ms, 1600), is(params.path_timeout_ms, 0),
-     config.path_timeout_ms = 30000, assert_accepted(), is(params.path_timeout_ms, 30000))
+     assert_false(params.waits_for_corosync), config.path_timeout_ms = 30000, assert_accepted(),
+     is(params.path_timeout_ms, 30000))
 
 /* The file sets no timings. These stay in effect because a CMAN node is running. */
 TEST(eviction_timeout_is_at_least_the_token_with_frozen_timings, three)

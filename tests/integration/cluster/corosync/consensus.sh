@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# consensus.sh: qdiskd shortens corosync's consensus timeout while the only peer is silent, and
-# always leaves the configured value behind. See qdisk-protocol(7), "The consensus timeout".
+# consensus.sh: with fast_failover, qdiskd shortens corosync's consensus timeout while the only peer
+# is silent, and always leaves the configured value behind. See qdisk-protocol(7),
+# "The consensus timeout".
 #
 # The scenarios pause node 2, and act while node 1 has shortened the timeout. That lasts for half of
 # the token timeout, so the token timeout is long enough for a busy machine. The transport is
@@ -94,10 +95,10 @@ network_outage_alone_keeps_the_default() {
 	refute log_grown 1 "$SHORTENING" "$before"
 }
 
-option_turns_it_off() {
+timeout_is_left_alone_by_default() {
 	local before
 	cluster_restore
-	conf_set quorumd='fast_failover="0"'
+	conf_set quorumd=''
 	conf_write
 	node_exec 1 "$RIG_BUILD/qdisk-tool" reload > /dev/null
 	before=$(log_count 1 "$SHORTENING")
@@ -105,7 +106,7 @@ option_turns_it_off() {
 	steadily 6 consensus_is $DEFAULT_MS
 	node_thaw 2
 	refute log_grown 1 "$SHORTENING" "$before"
-	conf_set quorumd=''
+	conf_set quorumd='fast_failover="1"'
 	conf_write
 	node_exec 1 "$RIG_BUILD/qdisk-tool" reload > /dev/null
 }
@@ -125,7 +126,7 @@ survivor_replaces_a_dead_master_before_its_heartbeat_timeout() {
 	never_lost_quorum "$survivor" "$since"
 }
 
-cluster_start 2 token=9000 default_times=1 votes=1 transport=udpu
+cluster_start 2 token=9000 default_times=1 votes=1 transport=udpu quorumd='fast_failover="1"'
 scenario cluster_starts
 scenario peer_that_returns_in_time_gets_the_default_back
 scenario value_that_is_set_meanwhile_is_kept
@@ -133,6 +134,6 @@ scenario value_that_was_set_before_is_restored
 scenario reload_meanwhile_takes_precedence
 scenario next_daemon_restores_what_a_killed_one_left
 scenario network_outage_alone_keeps_the_default
-scenario option_turns_it_off
+scenario timeout_is_left_alone_by_default
 scenario survivor_replaces_a_dead_master_before_its_heartbeat_timeout
 tap_done
