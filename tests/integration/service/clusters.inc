@@ -6,12 +6,14 @@
 #	none   no quorum disk: two_node with a fence delay that favors n1, or a plain majority
 #	add    the same cluster after the real 'qdisk-tool add-disk'
 #	setup  a cluster made by the real 'qdisk-tool setup' and 'qdisk-tool join'
-#	conf   a cluster configured in cluster.conf, as by a former CMAN user
+#	conf   a cluster configured in cluster.conf, as by a former CMAN user, with the
+#	       no-quorum-policy that the manual advises
 #
 # The fence agent is Debian's fence_ipmilan. Each node reaches the simulated BMCs over its only
 # network cable, so a network fault affects fencing. All timings are the defaults. n1 is the master
-# of the quorum disk. A node that has been reset boots, but does not rejoin the cluster.
-# Corosync uses $TRANSPORT, which is knet or udpu.
+# of the quorum disk. A node that has been reset boots, but rejoins the cluster only if the fault
+# arranges that. Corosync uses $TRANSPORT, which is knet or udpu. With LUN=faulty, a test can break
+# each node's path to the quorum disk.
 
 WEB_ADDRESS=$RIG_NET.100
 
@@ -46,7 +48,8 @@ program_wrap() {
 # nodes_boot COUNT: boot nodes that have our programs installed, with a blank LUN and their BMCs.
 nodes_boot() {
 	local n
-	rig_start "$1" token=3000 transport="$TRANSPORT" model=none expected=none quorum_extra="two_node: $(($1 == 2))"
+	rig_start "$1" token=3000 transport="$TRANSPORT" lun="${LUN:-plain}" model=none expected=none \
+		quorum_extra="two_node: $(($1 == 2))"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's
 	in_switch sh -c 'echo 1 > /proc/sys/net/ipv4/conf/br0/promote_secondaries'
@@ -54,6 +57,8 @@ nodes_boot() {
 	bmc_start $(all_nodes)
 	for n in $(all_nodes); do
 		programs_install "$n"
+		# With a default route, each lookup would otherwise wait for the host's name server.
+		node_exec "$n" sh -c 'umount /etc/resolv.conf 2> /dev/null; rm -f /etc/resolv.conf; echo nameserver 127.0.0.1 > /etc/resolv.conf'
 		node_exec "$n" install -D -m 755 "$RIG_DIR/ocf_web" /usr/lib/ocf/resource.d/rig/web
 	done
 }
@@ -174,7 +179,8 @@ cluster_conf() {	# SERVICE_NODE
 	local n
 	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
 	head -c 256 /dev/urandom > "$RIG_ST/authkey"
-	{ primitive fence stonith:fence_qdisk; web_service "$1"; } | pacemaker_configure stonith-timeout=60s
+	{ primitive fence stonith:fence_qdisk; web_service "$1"; } |
+		pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
 	for n in $(all_nodes); do
 		cluster_conf_print | node_exec "$n" sh -c 'umask 077; cat > /etc/cluster/cluster.conf; rm -f /etc/corosync/corosync.conf'
 		node_exec "$n" install -m 400 "$RIG_ST/authkey" /etc/corosync/authkey
@@ -204,5 +210,7 @@ cluster_make() {
 	# shellcheck disable=SC2046	# a list of nodes
 	await 60 pacemaker_online $(all_nodes)
 	await 60 served_by "$3"
+	# setup makes services sticky. Otherwise they would be down again when a node rejoins.
+	[ "$1" = setup ] || node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
 	[ "$1" = none ] || for n in $(all_nodes); do await 30 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
 }

@@ -1,10 +1,12 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
 # faults.inc: the faults of the service tests. Each function takes the node that the fault hits, and
-# fails unless the fault has really happened. It adds the nodes that are no longer healthy to $faulty.
+# the number that follows the fault's name in the case, if any. It fails unless the fault has really
+# happened, and adds the nodes that are no longer healthy to $faulty.
 # A restart or a reset counts only on a healthy node. A function prepare_FAULT runs before the fault,
-# and before the prediction of 'qdisk-tool status' is recorded.
-# shellcheck disable=SC2034	# read by observe.sh and service.sh
+# and before the prediction of 'qdisk-tool status' is recorded. A fault with the word "disk" in its
+# name can break the paths to the quorum disk.
+# shellcheck disable=SC2034,SC2154	# shared with observe.sh and service.sh
 
 # These are injected on each role, with the service on each node, and with each size and device.
 FAULTS="cable port cluster_traffic standby switch power power_and_bmc pause pause_in_maintenance
@@ -16,10 +18,29 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	service_port:2:2:2:fast service_port_with_gateway:1:1:2:fast service_port_with_gateway:2:2:2:fast
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
 	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
-	request_without_qdiskd_with_freeze:1:2:2:slow request_with_hung_qdiskd_with_freeze:1:2:2:slow
 	switch_with_one_vote:1:2:3:fast service_port_with_slow_agent:2:2:2:fast
-	service_port_with_read_only_bmc:1:1:2:fast
-	one_way:1:1:2:fast one_way:1:2:2:fast one_way_with_udpu:1:2:2:fast one_way_with_udpu:1:2:3:fast"
+	one_way:1:1:2:fast one_way:1:2:2:fast one_way_with_udpu:1:2:2:fast one_way_with_udpu:1:2:3:fast
+	short_pause,3.5:1:2:2:fast short_pause,5:1:1:2:fast short_pause,5:2:2:2:fast
+	short_cable_with_disk,3.5:1:1:2:fast short_cable_with_disk,4.5:2:2:2:fast
+	cable_with_disk:1:1:2:fast switch_with_disk:1:1:2:fast back_end_switch_with_disk:1:1:2:fast
+	power_and_disk:1:1:2:fast power_and_disk:1:2:2:fast power_after_disk_loss:1:1:2:fast
+	power_with_slow_disk,250:1:1:2:fast power_with_slow_disk,900:2:1:2:fast
+	boot_into_partition:2:1:2:fast quick_reboot:1:1:2:slow power_after_rejoin:1:1:2:fast rolling_reboot:1:1:2:fast
+	last_qdiskd_killed:1:2:2:fast last_qdiskd_restarted:1:2:2:fast power_during_qdiskd_restart:1:2:2:fast
+	power_with_promotable:1:1:2:fast cluster_traffic_with_promotable:1:2:2:fast
+	wrong_ranking:1:1:2:fast wrong_ranking:1:2:2:fast cable_with_bridge:2:2:2:fast
+	cable_with_silent_gateway:1:2:2:fast service_port_with_management_gateway:2:2:2:fast
+	cluster_traffic_with_priority:1:2:2:fast"
+
+# expected_failure CASE: print the counts in which the case is known to be worse than without a
+# quorum disk, a colon, and the reason. The case fails unless exactly those are worse, so that its
+# entry goes when the limitation does.
+expected_failure() {
+	case $1 in
+	power_and_disk:1:1:* | power_after_disk_loss:*) echo "lost: a survivor without the disk cannot take over" ;;
+	wrong_ranking:1:1:*) echo "downtime: the other node must wait until the winner's fencing has failed" ;;
+	esac
+}
 
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
 loss_of() {
@@ -27,8 +48,14 @@ loss_of() {
 	cluster_traffic | standby | direct_cable) echo network ;;
 	cable | port | power | pause | corosync | pacemaker | failed_stop | request) echo node ;;
 	power_beside_standby | power_with_broken_bmc) echo node ;;
+	cable_with_disk | power_with_promotable) echo node ;;
+	back_end_switch_with_disk | cluster_traffic_with_promotable) echo network ;;
 	esac
 }
+
+# A node that loses the disk together with the network may notice either first.
+DISK_CAUSES='partition|disk-access|disk-outage|disk-slow'
+STOP_CAUSES='stop|cluster-stop|corosync'
 
 # cause_of FAULT: print the cause that 'qdisk-tool why' must report, as truth_expect takes it.
 # "unknown" is right only if no running qdiskd can have recorded the cause. qdiskd sees Pacemaker's
@@ -37,6 +64,11 @@ cause_of() {
 	local request=unknown
 	[ "$kind" != conf ] || request=fence-request
 	case $1 in
+	short_pause) echo 'stall|unknown?' ;;
+	short_cable_with_disk) echo "$DISK_CAUSES|unknown?" ;;
+	cable_with_disk | *switch_with_disk) echo "$DISK_CAUSES|unknown" ;;
+	quick_reboot) echo "unknown|$request" ;;
+	last_qdiskd_* | rolling_reboot) echo "$STOP_CAUSES" ;;
 	power* | pause) echo unknown ;;
 	request_without_qdiskd* | request_with_hung_qdiskd*) echo 'fence-request|unknown' ;;
 	pause_*) echo stall ;;
@@ -51,15 +83,15 @@ cause_of() {
 # manual lists that as a limitation and says how to avoid it. A special case tests each of those remedies.
 documented_cost() {
 	case $1 in
-	request_without_qdiskd:* | request_with_hung_qdiskd:*) echo restarts ;;
 	switch:*:3:*) echo resets ;;
 	esac
 }
 
 another_node() { others "$1" | cut -d ' ' -f 1; }
+running_node() { if node_on 1; then echo 1; else echo 2; fi; }
 unreachable() { ! node_exec "$1" ping -q -c 1 -W 1 "$RIG_NET.$2" > /dev/null 2>&1; }
 property_set() { node_exec 1 crm_attribute --name "$1" --update "$2"; }
-pacemaker_is_idle() { node_exec 1 timeout 120 crm_resource --wait > /dev/null; }
+pacemaker_is_idle() { node_exec "$(running_node)" timeout 120 crm_resource --wait > /dev/null; }
 
 # The network cable is pulled, so the node loses carrier, the other nodes and the BMCs.
 fault_cable() {
@@ -213,10 +245,12 @@ prepare_cluster_traffic_with_gateway() { gateway_add; }
 fault_cluster_traffic_with_gateway() { fault_cluster_traffic "$1"; }
 
 # A cable that connects the two nodes directly is pulled, so both lose carrier on corosync's link.
-# The client and the BMCs are on the second network.
+# The client and the BMCs are on the second network. When the service moves, its announcement goes
+# to the dead link, so the client's ARP entries must expire quickly or they decide the downtime.
 prepare_direct_cable() {
 	local n
 	second_network
+	in_switch ip ntable change name arp_cache dev br0 base_reachable 500 delay_probe 500 retrans 200
 	for n in $(all_nodes); do
 		node_exec "$n" sh -ec "echo 0 > /proc/sys/net/ipv4/conf/all/arp_ignore
 			ip route add $RIG_NET.253/32 dev eth1"
@@ -255,12 +289,6 @@ fault_one_way_with_udpu() {
 prepare_read_only_bmc() { program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'; }
 fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 
-# The same node is also cut off from the clients, so the service returns only after its turn has ended.
-prepare_service_port_with_read_only_bmc() {
-	second_network && prepare_read_only_bmc "$1" && property_set no-quorum-policy freeze
-}
-fault_service_port_with_read_only_bmc() { fault_port "$1"; }
-
 # Each call of the agent takes longer than corosync needs to form a membership, so only the ping of
 # the fence device tells the nodes apart in time.
 agents_slow_down() {
@@ -271,15 +299,6 @@ prepare_port_with_slow_agent() { agents_slow_down; }
 fault_port_with_slow_agent() { fault_port "$1"; }
 prepare_service_port_with_slow_agent() { second_network && agents_slow_down; }
 fault_service_port_with_slow_agent() { fault_port "$1"; }
-
-# The manual's remedy for a node that loses quorum because its qdiskd is stopped or hung.
-prepare_request_without_qdiskd_with_freeze() {
-	property_set no-quorum-policy freeze
-	prepare_request_without_qdiskd "$1"
-}
-fault_request_without_qdiskd_with_freeze() { fault_request_without_qdiskd "$1"; }
-prepare_request_with_hung_qdiskd_with_freeze() { property_set no-quorum-policy freeze; }
-fault_request_with_hung_qdiskd_with_freeze() { fault_request_with_hung_qdiskd "$1"; }
 
 # The manual's remedy for a single node that has the others fenced after the switch has restarted.
 prepare_switch_with_one_vote() {
@@ -313,25 +332,296 @@ prepare_power_with_broken_bmc() {
 }
 fault_power_with_broken_bmc() { fault_power "$1"; }
 
-# ---- Misleading evidence for the ranking of partitions ----
+# ---- Faults that end before corosync drops the node ----
 
-SPECIAL_CASES+=" cable_of_bridge:1:2:2:fast cable_with_silent_gateway:1:2:2:fast
-	service_port_with_management_gateway:2:2:2:fast cluster_traffic_with_priority:1:2:2:fast"
+# lasting SECONDS BEGIN END NODE: call both functions with the node, that far apart. The priority
+# keeps a busy machine from prolonging the fault.
+lasting() (
+	renice -n -15 -p $BASHPID > /dev/null
+	"$2" "$4"
+	nap "$1"
+	"$3" "$4"
+)
 
-# As cluster_cable, but the node's address is on a bridge with a guest, which keeps its carrier.
-prepare_cable_of_bridge() {
-	second_network
-	node_exec "$1" ip -batch - <<-END
-		link add vmbr0 address $(node_exec "$1" cat /sys/class/net/eth0/address) up type bridge
-		link add port0 up master vmbr0 type veth peer name guest0
-		link set guest0 up
-		address add $RIG_NET.$1/24 dev vmbr0
-		link set eth0 master vmbr0
-		address flush dev eth0
-	END
+# The node's virtual machine is paused for that many seconds, as for a snapshot. corosync waits
+# for 6.6 seconds, but a pause of 5.8 seconds already resets some nodes without a quorum disk.
+fault_short_pause() { lasting "$2" node_freeze checked_thaw "$1"; }
+checked_thaw() {
+	[ -z "$RIG_CGROUP" ] || has_died "$1" || grep -qx 'frozen 1' "$RIG_CGROUP/n$1/cgroup.events"
+	node_thaw "$1"
 }
-fault_cable_of_bridge() {
-	fault_cable "$1" && [ "$(node_exec "$1" cat /sys/class/net/vmbr0/carrier)" = 1 ]
+
+# The cable that also carries the quorum disk is out for that many seconds.
+fault_short_cable_with_disk() {
+	lasting "$2" shared_cable_down shared_cable_up "$1"
+	disk_was_hit "$1"
+}
+
+# ---- A quorum disk that shares the fate of the network or of a node ----
+
+has_disk() { [ "$kind" != none ]; }
+
+# disk_path NODES MODE...: like lun_path, for a list of nodes. The cluster may have no quorum disk.
+disk_path() { ! has_disk || lun_path "$(comma "$1")" "${@:2}"; }
+
+# disk_was_hit NODE: wait until a request of the node has been hung, delayed or failed.
+disk_was_hit() { ! has_disk || await 5 has_faulty_requests "$1"; }
+has_faulty_requests() { [ $(($(lun_count "$1" r faulty) + $(lun_count "$1" w faulty))) -gt 0 ]; }
+
+# shared_cable_down NODES, shared_cable_up NODES: the disk is reached by iSCSI or NFS over the only
+# cable. Its requests hang, and resume two seconds after the network, when TCP retransmits.
+# shellcheck disable=SC2086	# a list of nodes
+shared_cable_down() { cable_down $1 && disk_path "$1" hang rw; }
+# shellcheck disable=SC2086
+shared_cable_up() { cable_up $1 && nap 2 && disk_path "$1" ok; }
+
+fault_cable_with_disk() {
+	faulty+=" $1"
+	shared_cable_down "$1"
+	unreachable "$(another_node "$1")" "$1"
+	disk_was_hit "$1"
+}
+
+# The only switch restarts, which takes 30 seconds.
+fault_switch_with_disk() {
+	may_report "$DISK_CAUSES" "$(all_nodes)"
+	shared_cable_down "$(all_nodes)"
+	(nap 30; shared_cable_up "$(all_nodes)") &
+	unreachable "$(another_node "$1")" "$1"
+	disk_was_hit "$1"
+}
+
+# disk_dies NODES: their requests hang for good, so 'qdisk-tool why' cannot read the disk there. The
+# observation outlasts the default path_timeout.
+disk_dies() {
+	disk_is_dead=1 LIMIT_S=170
+	disk_path "$1" hang rw
+}
+
+# The switch for corosync and the storage dies. The client and the BMCs are on another network.
+fault_back_end_switch_with_disk() {
+	disk_dies "$(all_nodes)"
+	fault_cluster_traffic "$1"
+	disk_was_hit "$1"
+}
+
+# The node and the storage server lose power together, as on one power strip or one hypervisor.
+fault_power_and_disk() {
+	disk_dies "$(all_nodes)"
+	fault_power "$1"
+	disk_was_hit "$(another_node "$1")"
+}
+
+# The other node has been without the disk for 15 seconds when the node loses power.
+fault_power_after_disk_loss() {
+	disk_dies "$(another_node "$1")"
+	disk_was_hit "$(another_node "$1")"
+	nap 15
+	fault_power "$1"
+}
+
+# Every request has taken that many milliseconds for a while when the node loses power.
+fault_power_with_slow_disk() {
+	may_report 'disk-slow|disk-outage' "$(all_nodes)"
+	disk_path "$(all_nodes)" "delay=$2" rw
+	disk_was_hit "$(another_node "$1")"
+	nap 8
+	fault_power "$1"
+}
+
+# ---- Nodes that boot again and rejoin ----
+
+# nodes_rejoin SECONDS: a node that is reset or switched on starts the cluster after that time. It
+# then waits for its peers as long as Pacemaker does by default, which the rig otherwise shortens.
+nodes_rejoin() {
+	local n services=pacemakerd
+	! has_disk || services="qdiskd pacemakerd"
+	property_set dc-deadtime 20s
+	for n in $(all_nodes); do
+		echo "$services" > "$RIG_ST/n$n/services"
+		echo "$1" > "$RIG_ST/n$n/boot-delay"
+		autostart "$n"
+		node_respawn "$n" 0.5
+		await 10 node_exec "$n" grep -q 'dc-deadtime.*20s' /var/lib/pacemaker/cib/cib.xml
+	done
+}
+
+all_have_rejoined() {
+	# shellcheck disable=SC2046	# a list of nodes
+	await 60 pacemaker_online $(all_nodes)
+	pacemaker_is_idle
+	! has_disk || await 30 status_is 1 .safe true
+}
+
+# The node is shut down in the order in which systemd stops the services, and stays off.
+shut_down() {
+	faulty+=" $1"
+	may_report "$STOP_CAUSES" "$1"
+	pacemaker_stop "$1"
+	if has_disk; then
+		node_exec "$1" touch /run/qdiskd/shutdown
+		qdiskd_stop "$1"
+	fi
+	corosync_stop "$1"
+	node_power_cut "$1"
+}
+
+# The cluster traffic is blocked for good, and the node that is fenced boots into that network. It
+# must not fence its peer in turn. The switch drops the packets, because a route would not outlast
+# the reset.
+prepare_boot_into_partition() { nodes_rejoin 10; }
+fault_boot_into_partition() {
+	faulty+=" $1" AT_LEAST_S=90
+	may_report 'partition|unknown' "$(all_nodes)"
+	in_switch nft "add table bridge rig
+		add chain bridge rig forward { type filter hook forward priority 0; }
+		add rule bridge rig forward ip saddr $RIG_NET.0/29 ip daddr $RIG_NET.0/29 drop"
+	unreachable "$(another_node "$1")" "$1"
+	await 30 some_node_died
+	await 30 all_run_pacemaker
+}
+some_node_died() { grep -q death "$RIG_ST/events"; }
+all_run_pacemaker() {
+	local n
+	for n in $(all_nodes); do service_pid pacemakerd "$n" > /dev/null || return 1; done
+}
+
+# The node crashes, and starts the cluster again before its peer has dropped it.
+prepare_quick_reboot() { nodes_rejoin 1; }
+fault_quick_reboot() {
+	faulty+=" $1"
+	may_report 'unknown|fence-request' "$1"
+	node_reset "$1"
+	await 10 has_died "$1"
+	all_have_rejoined
+}
+
+# The node loses power, is switched on by its fencing, and rejoins. Then the other node loses power.
+prepare_power_after_rejoin() { nodes_rejoin 10; }
+fault_power_after_rejoin() {
+	fault_power "$1"
+	all_have_rejoined
+	autostart off "$(another_node "$1")"
+	truth_inject unknown "$(another_node "$1")" fault_power "$(another_node "$1")"
+}
+
+# The nodes reboot one after the other, as for a kernel update. Neither may be fenced.
+prepare_rolling_reboot() { nodes_rejoin 5; }
+fault_rolling_reboot() {
+	local n
+	for n in "$1" $(others "$1"); do
+		shut_down "$n"
+		node_boot "$n"
+		all_have_rejoined
+	done
+	must_not_be_fenced=$(all_nodes)
+}
+
+# ---- Failures of qdiskd, which do not occur without a quorum disk ----
+
+# qdiskd_restart STOP NODE: end the daemon with that function, and start it again as systemd would.
+qdiskd_restart() {
+	has_disk || return 0
+	may_report "$STOP_CAUSES|unknown" "$2"
+	interrupted=$2
+	"$1" "$2"
+	nap 0.3
+	qdiskd_start "$2"
+	qdiskd_running "$2"
+}
+
+# The node is shut down for maintenance. Then qdiskd is killed, or restarted, on the other one.
+leave_peer_alone() {
+	shut_down "$1"
+	await 20 nodes_quorate "$(another_node "$1")"
+	pacemaker_is_idle
+}
+fault_last_qdiskd_killed() {
+	leave_peer_alone "$1"
+	qdiskd_restart qdiskd_kill "$(another_node "$1")"
+}
+fault_last_qdiskd_restarted() {
+	leave_peer_alone "$1"
+	qdiskd_restart qdiskd_stop "$(another_node "$1")"
+}
+
+# The node loses power just as qdiskd restarts on the other one.
+fault_power_during_qdiskd_restart() {
+	qdiskd_restart qdiskd_stop "$(another_node "$1")"
+	fault_power "$1"
+}
+
+# ---- A promotable resource ----
+
+# The web server runs where a database is promoted. observe.sh reads the database's state file.
+database_add() {
+	resources_add "$(primitive database ocf:pacemaker:Stateful state="$DATABASE_STATE" monitor=5 |
+		clone databases promotable=true)" \
+		"<rsc_location id='promoted-on' rsc='databases' role='Promoted' node='n$home' score='100'/>"
+	await 30 is_promoted "$home"
+	resources_add '' "<rsc_order id='web-after' first='databases' first-action='promote' then='web'/>
+		<rsc_colocation id='web-with' rsc='web' with-rsc='databases' with-rsc-role='Promoted' score='INFINITY'/>"
+	pacemaker_is_idle
+}
+prepare_power_with_promotable() { database_add; }
+fault_power_with_promotable() { fault_power "$1"; }
+prepare_cluster_traffic_with_promotable() { database_add; }
+fault_cluster_traffic_with_promotable() { fault_cluster_traffic "$1"; }
+
+# ---- Misleading evidence for the ranking ----
+
+# pings_drop MATCH: the gateways and the BMCs ignore the pings that match this nftables expression.
+pings_drop() {
+	in_switch nft "add table ip rig
+		add chain ip rig input { type filter hook input priority 0; }
+		add rule ip rig input $1 icmp type echo-request drop"
+}
+
+# The node loses its peer and the client, and may read the BMCs but not switch the power. It still
+# wins the ranking, because all probes of its peer fail: pings, and the fence agent's status query.
+# That peer can switch the power, and must fence the node.
+prepare_wrong_ranking() {
+	local n
+	in_switch ip addr add "$RIG_NET.254/24" dev br0
+	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.254" dev eth0; done
+	prepare_read_only_bmc "$1"
+	# shellcheck disable=SC2016	# expanded inside the node
+	program_wrap "$(another_node "$1")" fence_ipmilan '[ $# != 0 ] || { input=$(cat)
+		case $input in *action=status*) exit 1 ;; esac; echo "$input" | "$0.real"; exit; }'
+}
+fault_wrong_ranking() {
+	faulty+=" $1" must_die=$1
+	may_report unknown "$1"	# Pacemaker fences it long after the partition, without telling qdiskd
+	pings_drop "ip saddr $RIG_NET.$(another_node "$1")"
+	unreachable "$(another_node "$1")" 254
+	path_cut "$1" 253
+	fault_cluster_traffic "$1"
+	! has_disk || await 20 nodes_quorate "$1"
+}
+
+# The node's addresses are on a bridge that also has a guest, as on a hypervisor, so the bridge keeps
+# its carrier when the cable is pulled. The BMCs and the default gateway are on a second network.
+prepare_cable_with_bridge() {
+	local n
+	in_switch ip addr add "$RIG_NET.126/24" dev br0
+	for n in $(all_nodes); do bridge_add "$n"; done
+	second_network
+	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.126" dev eth1; done
+}
+bridge_add() {
+	node_exec "$1" ip -batch - <<- END
+		link add vmbr0 address $(node_exec "$1" cat /sys/class/net/eth0/address) up type bridge
+		link add tap0 master vmbr0 up type veth peer name guest
+		link set guest up
+		$(node_exec "$1" ip -4 -o addr show eth0 | awk '{ print "addr add", $4, "dev vmbr0" }')
+		link set eth0 master vmbr0
+		addr del $RIG_NET.$1/24 dev eth0
+	END
+	node_exec "$1" ip -4 addr flush dev eth0
+}
+fault_cable_with_bridge() {
+	fault_cable "$1"
+	has_died "$1" || node_exec "$1" grep -qx 1 /sys/class/net/vmbr0/carrier
 }
 
 # As cluster_cable, and the default gateway answers the pings of no node.
@@ -351,14 +641,12 @@ prepare_service_port_with_management_gateway() {
 }
 fault_service_port_with_management_gateway() { fault_port "$1" && ! unreachable "$1" 126; }
 
-# As cluster_traffic, but the node runs a resource too. Pacemaker favors the node with the web
-# service, which has the higher priority.
+# The node runs a resource too, and Pacemaker favors the other node for the web server's priority.
 prepare_cluster_traffic_with_priority() {
+	gateway_add
 	property_set priority-fencing-delay 15s
-	node_exec 1 cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
-		<resources>$(primitive spare ocf:pacemaker:Dummy meta_priority=1)</resources>
-		<constraints>$(prefers spare "$1")</constraints></configuration>"
+	resources_add "$(primitive spare ocf:pacemaker:Dummy monitor=10)" "$(prefers spare "$1")"
+	await 30 resource_runs spare "$1"
 	pacemaker_is_idle
-	node_exec 1 crm_resource --resource spare --locate | grep -qw "n$1"
 }
 fault_cluster_traffic_with_priority() { fault_cluster_traffic "$1"; }

@@ -6,16 +6,18 @@
 #
 # KIND is none, add, setup or conf (clusters.inc), and CASE is as in service.sh. The last line is
 #
-#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME PREDICTION WHY
+#	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME STALLED PREDICTION WHY
 #
 #	LOST      1 if the client gets no page at the end, otherwise 0
-#	TWICE     1 if the service ever ran on two nodes at once
+#	TWICE     1 if the service ever ran, or the database was promoted, on two nodes at once
 #	RESTARTS  1 if the service was stopped on a healthy node
 #	RESETS    the number of healthy nodes that were reset
 #	UNFENCED  1 if a node that the administrator asked to fence was not reset
 #	DOWNTIME  the seconds for which the client got no page
+#	STALLED   the seconds of that downtime in which the nodes had to wait for a CPU
 #	PREDICTION  'survives' or 'fails', as 'qdisk-tool status' said before the fault; otherwise '-'
-#	WHY       'true' or 'false': whether 'qdisk-tool why' agrees with the truth; '-' without a disk
+#	WHY       'true' or 'false': whether 'qdisk-tool why' agrees with the truth; '-' if there is
+#	          no quorum disk that it could read
 #
 # If the cluster or the fault cannot be produced, there is no such line.
 # shellcheck source=tests/integration/cluster/cluster.sh
@@ -36,8 +38,11 @@ RIG_PROGRAMS+=" fetch pulse"
 cluster_enter "$@"
 
 # The observation lasts until the service has been up and the cluster at rest for STABLE_S, but at
-# least until every timeout has had its effect. A service that is down at LIMIT_S is lost.
+# least until every timeout has had its effect. A service that is down at LIMIT_S is lost. Both
+# limits count from the last step of the fault, which may raise them.
 AT_LEAST_S=40 STABLE_S=12 LIMIT_S=150
+
+DATABASE_STATE=/run/rig-database.state
 
 # server_pid_read NODE: set server_pid to the pid of the web server, or fail. It is read from the
 # node's file system, because Pacemaker may be wrong about it, and the node may be paused. This runs
@@ -48,20 +53,36 @@ server_pid_read() {
 	read -r init < "$RIG_ST/n$1/pid" && read -r server_pid < "/proc/$init/root/run/rig-web.pid"
 } 2> /dev/null
 
+# is_promoted NODE: is the database promoted on the node? It is read in the same way.
+is_promoted() {
+	local init state
+	read -r init < "$RIG_ST/n$1/pid" && read -r state < "/proc/$init/root$DATABASE_STATE" && [ "$state" = Promoted ]
+} 2> /dev/null
+
 # cluster_at_rest NODE: has this node's Pacemaker quorum, and nothing left to fence or recover?
 cluster_at_rest() {
 	local state
 	state=$(crm_mon_of "$1") && grep -q 'with quorum' <<< "$state" && ! grep -qE 'UNCLEAN|FAILED|Pending' <<< "$state"
 }
 
-# Sets twice and restarts.
-servers_look() {
-	local n running=0
-	for ((n = 1; n <= RIG_N; n++)); do
-		! server_pid_read "$n" || running=$((running + 1))
-		[ "$n" != "$home" ] || [[ " $faulty " == *" $n "* ]] || [ "$server_pid" = "$home_pid" ] || restarts=1
+# servers_watch: record in the events when a web server ends, and when the service runs twice. This
+# runs in the background, because a fault with several steps takes a while.
+servers_watch() {
+	local n running promoted server_pid previous=() twice=''
+	while :; do
+		running=0 promoted=0
+		for ((n = 1; n <= RIG_N; n++)); do
+			! server_pid_read "$n" || running=$((running + 1))
+			! is_promoted "$n" || promoted=$((promoted + 1))
+			[ "${previous[n]:-$server_pid}" = "$server_pid" ] || mark "n$n service ends"
+			previous[n]=$server_pid
+		done
+		if [ -z "$twice" ] && ((running > 1 || promoted > 1)); then
+			twice=1
+			mark "the service runs twice"
+		fi
+		nap 0.2
 	done
-	[ $running -lt 2 ] || twice=1
 }
 
 # answers_read: read the client's new answers from descriptor 7. Set serving to the node that sent
@@ -81,7 +102,6 @@ observe() {
 	local began=$SECONDS stable_since=$SECONDS
 	exec 7< "$RIG_ST/page.log"
 	while [ $((SECONDS - began)) -lt $LIMIT_S ]; do
-		servers_look
 		answers_read
 		[ -n "$serving" ] || stable_since=$SECONDS
 		if [ $((SECONDS - began)) -ge $AT_LEAST_S ] && [ $((SECONDS - stable_since)) -ge $STABLE_S ]; then
@@ -97,14 +117,39 @@ downtime_s() {
 		END { printf "%.1f\n", down / 1e9 }' "$RIG_ST/page.log"
 }
 
+# cpu_wait_read: set cpu_wait_us to the time for which a process of the nodes has had to wait for a
+# CPU so far. It is 0 if the kernel does not record that.
+cpu_wait_read() {
+	read -r _ _ _ _ cpu_wait_us < "$RIG_CGROUP/cpu.pressure" || cpu_wait_us=0
+	cpu_wait_us=${cpu_wait_us#total=}
+} 2> /dev/null
+
+# stalls_watch: log each period in which the nodes waited for a CPU while the client got no page.
+stalls_watch() {
+	local cpu_wait_us before
+	exec 7< "$RIG_ST/page.log"
+	cpu_wait_read
+	while nap 0.2; do
+		before=$cpu_wait_us
+		cpu_wait_read
+		answers_read
+		[ "$failures" = 0 ] || echo $((cpu_wait_us - before))
+	done > "$RIG_ST/stalls"
+}
+stalled_s() { awk '{ us += $1 } END { printf "%.1f\n", us / 1e6 }' "$RIG_ST/stalls"; }
+
 report() {	# SINCE
-	local n lost=0 resets=0 unfenced=0
+	local n lost=0 twice=0 restarts=0 resets=0 unfenced=0
 	[ -n "$serving" ] || lost=1
+	! grep -q 'the service runs twice' "$RIG_ST/events" || twice=1
 	for n in $(all_nodes); do
-		[[ " $faulty " == *" $n "* ]] || [ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
+		[[ " $faulty " != *" $n "* ]] || continue
+		! grep -q " n$n service ends" "$RIG_ST/events" || restarts=1
+		[ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
 	done
+	for n in $must_not_be_fenced; do resets=$((resets + $(fence_count "$n" "$1"))); done
 	[ -z "$must_die" ] || [ -n "$(node_deaths "$must_die" "$1")" ] || unfenced=1
-	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1") $prediction"
+	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1") $(stalled_s) $prediction"
 }
 
 # predict FAULT TARGET: print what a node that the fault does not hit expects.
@@ -130,9 +175,17 @@ second_fault() {
 	has_died "${1#*@}" || truth_inject "$(cause_of "${1%@*}")?" "${1#*@}" "fault_${1%@*}" "${1#*@}"
 }
 
+# may_report CAUSES NODES: from now on, 'qdisk-tool why' may name one of these causes for the nodes.
+may_report() {
+	local n
+	for n in $2; do optional_causes+=("$1? $n $(wall_ms)"); done
+}
+
 # explanation_check FAULT TARGET: ask a surviving node what happened, and compare its answer.
 explanation_check() {
-	local n asked='' interrupted='' witnesses=()
+	local n entry asked='' witnesses=()
+	# shellcheck disable=SC2086	# three arguments
+	for entry in "${optional_causes[@]}"; do truth_expect $entry; done
 	case $1 in
 	request_without_qdiskd*) interrupted=$(another_node "$2") && truth_expect stop "$interrupted" "$TRUTH_SINCE_MS" ;;
 	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
@@ -143,9 +196,9 @@ explanation_check() {
 		[ "$n" = "$interrupted" ] || witnesses+=("$n")
 	done
 	if [ -z "$asked" ]; then
-		asked=1
-		node_thaw 1
-		node_on 1 || node_boot 1
+		asked=${serving:-1}
+		node_thaw "$asked"
+		node_on "$asked" || node_boot "$asked"
 	fi
 	truth_compare "$asked" "${witnesses[@]}"
 }
@@ -156,39 +209,48 @@ logs_print() {
 }
 
 run() {
-	local kind=$1 fault second target home count device since home_pid prediction=- why=- n
-	local faulty='' must_die='' twice=0 restarts=0 server_pid serving='' failures=0
+	local kind=$1 fault amount second target home count device since watchers prediction=- why=- n
+	local faulty='' must_die='' must_not_be_fenced='' interrupted='' disk_is_dead='' optional_causes=()
+	local server_pid serving='' failures=0
 	IFS=: read -r fault target home count device <<< "$2"
 	IFS=+ read -r fault second <<< "$fault"
+	IFS=, read -r fault amount <<< "$fault"
 	POWER_WAIT=0
 	[ "$device" = fast ] || POWER_WAIT=4
 	TRANSPORT=knet
 	[[ $fault != *_with_udpu ]] || TRANSPORT=udpu
+	[[ $fault != *disk && $fault != *_disk_* ]] || LUN=faulty
 	cluster_make "$kind" "$count" "$home"
 	truth_begin
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
 	await 10 served_by "$home"
 	refute grep death "$RIG_ST/events"
 	server_pid_read "$home"
-	home_pid=$server_pid
+	servers_watch &
+	watchers=($!)
+	stalls_watch &
+	watchers+=($!)
 	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
 	since=$(rig_now)
 	# A second fault can remove a node before the first one has had any effect.
-	truth_inject "$(cause_of "$fault")${second:+?}" "$target" "fault_$fault" "$target"
+	truth_inject "$(cause_of "$fault")${second:+?}" "$target" "fault_$fault" "$target" "$amount"
 	[ -z "$second" ] || second_fault "$second"
 	observe
 	answers_read
+	kill "${watchers[@]}"
 	report "$since" > "$RIG_ST/result"
-	if [ "$kind" != none ]; then
+	if has_disk && [ -z "$disk_is_dead" ]; then
+		lun_release
 		why=true
 		explanation_check "$fault" "$target" || why=false
 	fi
 	sed -i "s/\$/ $why/" "$RIG_ST/result"
 	for n in $faulty $target; do node_thaw "$n"; done
+	lun_release
 }
 
 set -eE
-trap 'echo "failed: $BASH_COMMAND"; logs_print' ERR
+trap 'echo "failed: $BASH_COMMAND"; logs_print; lun_release' ERR
 run "$@"
 logs_print || :
 cat "$RIG_ST/result"

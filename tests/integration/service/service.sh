@@ -11,12 +11,14 @@
 # A case is FAULT:TARGET:SERVICE:NODES:DEVICE, such as cable:1:2:2:fast. The fault (faults.inc) hits
 # node TARGET while the service runs on node SERVICE. Node 1 is the master of the quorum disk. DEVICE
 # is fast, or slow for a fence device that needs 8 seconds more. FAULT+SECOND@NODE adds a second fault
-# two seconds later.
+# two seconds later. Some faults take a number, as in short_pause,3.5.
 #
 # Each case is run on a cluster without a quorum disk, and on each kind of cluster with one
-# (clusters.inc). The latter fails if any count in observe.sh is higher than without the disk, or if
-# 'qdisk-tool status' has predicted the wrong outcome. Downtime is only reported. A second test
-# fails if 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
+# (clusters.inc). The latter is worse if it loses or restarts the service, runs it twice, resets more
+# healthy nodes, fails to fence, or is down for over 10 seconds longer. Time in which its nodes
+# waited for a CPU does not count. The test fails if the case is worse and faults.inc does not expect
+# that, or if 'qdisk-tool status' has predicted the wrong outcome. A second test fails if
+# 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
 #
 # Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
 #                               can be resumed; remove it after changing the code
@@ -32,6 +34,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/faults.inc"
 
 kinds=${SERVICE_KINDS:-setup add conf}
+
+COUNTS=(lost twice restarts resets unfenced)
+EXTRA_DOWNTIME_S=10
 
 # With two nodes, each role is hit with the service on each node. Any two choices of role, service
 # node, cluster size and device occur together in at least one of these places.
@@ -69,8 +74,8 @@ random_pairs() {
 }
 
 is_case() {
-	[[ $1 =~ ^([a-z_]+)(\+([a-z_]+)@[1-3])?:[1-3]:[1-3]:[23]:(fast|slow)$ ]] &&
-		declare -F "fault_${BASH_REMATCH[1]}" "fault_${BASH_REMATCH[3]:-cable}" > /dev/null
+	[[ $1 =~ ^([a-z_]+)(,[0-9.]+)?(\+([a-z_]+)@[1-3])?:[1-3]:[1-3]:[23]:(fast|slow)$ ]] &&
+		declare -F "fault_${BASH_REMATCH[1]}" "fault_${BASH_REMATCH[4]:-cable}" > /dev/null
 }
 
 tree_seed() {
@@ -93,9 +98,10 @@ run_missing() {
 }
 
 describe() {
-	local lost twice restarts resets unfenced downtime prediction text
-	read -r lost twice restarts resets unfenced downtime prediction _ <<< "$1"
+	local lost twice restarts resets unfenced downtime stalled prediction text
+	read -r lost twice restarts resets unfenced downtime stalled prediction _ <<< "$1"
 	text="down for $downtime s"
+	[ "$stalled" = 0.0 ] || text+=" ($stalled s waiting for a CPU)"
 	[ "$lost" = 0 ] || text="LOST"
 	[ "$twice" = 0 ] || text+=", ran TWICE"
 	[ "$restarts" = 0 ] || text+=", stopped on a healthy node"
@@ -105,33 +111,68 @@ describe() {
 	echo "$text"
 }
 
-# is_no_worse KIND CASE
-is_no_worse() {
-	local ours without i kind
-	read -ra ours <<< "$(result "$1" "$2")"
-	read -ra without <<< "$(result none "$2")"
+# has_results KIND CASE: print the results of both runs, or the end of a log that has none.
+has_results() {
+	local kind
 	for kind in "$1" none; do
 		[ -z "$(result "$kind" "$2")" ] || continue
 		tail -n 60 "$results/$2.$kind.log" | sed 's/^/# /'
 		diag "the run on the cluster '$kind' has no result"
 		return 1
 	done
-	diag "$2: $1: $(describe "${ours[*]}"); without a quorum disk: $(describe "${without[*]}")"
-	case ${ours[0]}:${ours[6]} in 1:survives | 0:fails) return 1 ;; esac
-	case $(documented_cost "$2") in
-	restarts) ours[2]=0 ;;
-	resets) ours[3]=0 ;;
-	esac
+	diag "$2: $1: $(describe "$(result "$1" "$2")"); without a quorum disk: $(describe "$(result none "$2")")"
+}
+
+# shortcomings KIND CASE: print each count that is worse than without a quorum disk, and
+# "prediction" if that was wrong.
+shortcomings() {
+	local ours without i
+	read -ra ours <<< "$(result "$1" "$2")"
+	read -ra without <<< "$(result none "$2")"
+	case ${ours[0]}:${ours[7]} in 1:survives | 0:fails) echo prediction ;; esac
 
 	# A service may run twice only if the administrator has switched fencing off.
 	[ "${2%%:*}" = pause_without_fencing ] || without[1]=0
-	for i in 0 1 2 3 4; do [ "${ours[i]}" -le "${without[i]}" ] || return 1; done
+	for i in "${!COUNTS[@]}"; do
+		[ "${ours[i]}" -le "${without[i]}" ] || [ "${COUNTS[i]}" = "$(documented_cost "$2")" ] || echo "${COUNTS[i]}"
+	done
+
+	# A busy machine must not make an expected failure pass either.
+	[[ $(expected_failure "$2") != downtime:* ]] || ours[6]=0
+	[ "${ours[0]}${without[0]}" != 00 ] ||
+		awk "BEGIN { if (${ours[5]} - ${ours[6]} > ${without[5]} + $EXTRA_DOWNTIME_S) print \"downtime\" }"
+}
+
+# compare KIND CASE: report whether the case is no worse with this kind of cluster.
+compare() {
+	local name="$2 is no worse with $1" found expected
+	has_results "$1" "$2" || { not_ok "$name"; return; }
+	found=$(shortcomings "$1" "$2" | xargs)
+	expected=$(expected_failure "$2")
+	if [ "$found" = "${expected%%:*}" ]; then
+		if [ -z "$found" ]; then ok "$name"; else skip "$name" "expected failure, $expected"; fi
+		return
+	fi
+	diag "worse in: ${found:-nothing}${expected:+; faults.inc expects: ${expected%%:*}}"
+	# Load changes the downtime of both clusters, and can turn a short fault into a long one.
+	if [[ ${found:-$expected} == downtime* || $2 == short_* ]] && [[ $found != *twice* ]]; then
+		retry_alone "$2: the result depends on the load of the machine"
+	fi
+	not_ok "$name"
 }
 
 # is_explained KIND CASE
 is_explained() {
 	grep '^# why: ' "$results/$2.$1.log"
 	[[ $(result "$1" "$2") == *' true' ]]
+}
+
+explain() {	# KIND CASE
+	local name="$2 is explained truthfully with $1"
+	case $(result "$1" "$2") in
+	*' -') skip "$name" "the quorum disk cannot be read" ;;
+	*) check "$name" is_explained "$1" "$2" ;;
+	esac
 }
 
 case ${1:-} in
@@ -154,7 +195,7 @@ for case in "${cases[@]}"; do
 	is_case "$case" || { echo "Bail out! $case is not a case; see $0 --list"; exit 99; }
 done
 [ "$(id -u)" = 0 ] || { echo "1..0 # SKIP the rig needs root"; exit 0; }
-for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox; do
+for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox nft; do
 	command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
 done
 results=${SERVICE_RESULTS:-$(mktemp -d)}
@@ -164,8 +205,8 @@ mkdir -p "$results"
 run_missing "${cases[@]}"
 for case in "${cases[@]}"; do
 	for kind in $kinds; do
-		check "$case is no worse with $kind" is_no_worse "$kind" "$case"
-		check "$case is explained truthfully with $kind" is_explained "$kind" "$case"
+		compare "$kind" "$case"
+		explain "$kind" "$case"
 	done
 done
 tap_done
