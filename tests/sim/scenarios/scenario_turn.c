@@ -74,10 +74,13 @@ SCENARIO(winner_passes_the_turn_only_after_its_pending_operation)
 SCENARIO(operation_that_never_ends_delays_the_handover_only_until_its_timeout)
 {
 	cluster_start(w, 2, /* freezes */ true, 1000000);
-	w->node[1].pacemaker.runs = false;
-	w->setup.probes = true;
 	network_fails(w, "ab");
-	sim_stage_wait(w, QD_TURN_MS + 120000 + HANDOVER_MS);
+	sim_stage_wait(w, QD_TURN_MS + 110000);
+	EXPECT(handovers(w) == 0, "node 1 has passed the turn on before the timeout");
+
+	/* The operation is still pending, so node 2 must not begin one of its own. */
+	w->node[1].pacemaker.runs = false;
+	sim_stage_wait(w, 10000 + HANDOVER_MS);
 	EXPECT(handovers(w) == 1, "node 1 has not passed the turn on");
 }
 
