@@ -19,7 +19,7 @@ offers() {
 	[ "${COMPREPLY[*]}" = "$want" ] || { diag "offered '${COMPREPLY[*]}', wanted '$want'"; return 1; }
 }
 
-check completes_commands offers "remove remove-node" qdisk-tool rem
+check completes_commands offers "remove-disk remove-node" qdisk-tool rem
 check completes_after_a_path offers status "$build/qdisk-tool" stat
 check completes_global_options offers "--help --version" qdisk-tool --
 check completes_options_of_a_command offers --watch qdisk-tool status -v --wa
