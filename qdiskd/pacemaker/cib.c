@@ -577,10 +577,18 @@ bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node
 	return cib->have_watchdog;
 }
 
+/* These agents disable a port of a switch. Their metadata tells Pacemaker that they need unfencing,
+ * so the CIB does not have to. */
+static bool disables_a_port(const struct cib_device *device)
+{
+	return qd_text_is_one_of(device->agent, strlen(device->agent),
+				 "fence_brocade fence_cisco_mds fence_ifmib fence_sanbox2");
+}
+
 bool cib_fencing_may_leave_running(const struct cib *cib)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (d->isolates || d->poison_pill || cib_device_uses_keys(d))
+		if (d->isolates || d->poison_pill || cib_device_uses_keys(d) || disables_a_port(d))
 			return true;
 	}
 	return cib_fencing_needs_quorum(cib, NULL);

@@ -108,6 +108,14 @@ TEST(device_that_leaves_the_node_running_is_recognized)
 	assert_false(device_of(BMC(NVPAIR("method", "poison_pill")))->poison_pill);
 }
 
+TEST(switch_leaves_the_node_running_even_if_the_cib_does_not_say_so)
+{
+	parse_cib("", BMC(""), "");
+	assert_false(cib_fencing_may_leave_running(&cib));
+	parse_cib("", BMC("") PRIMITIVE("fence_brocade", ""), "");
+	assert_true(cib_fencing_may_leave_running(&cib));
+}
+
 TEST(delay_is_recognized_unless_it_is_zero)
 {
 	assert_false(device_of(BMC(NVPAIR("pcmk_delay_max", "0s")))->delayed);
