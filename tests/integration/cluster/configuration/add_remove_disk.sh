@@ -363,6 +363,16 @@ remove_ignores_the_delay_of_a_backup_device() {
 	leaves_steps remove-disk --yes
 	[ "$(cib_summary | grep pcmk_delay_max | xargs)" = "pcmk_delay_max=15s pcmk_delay_max=5" ]
 }
+remove_accepts_the_delay_of_the_level_after_kdump() {
+	{
+		primitive dump stonith:fence_kdump
+		primitive power stonith:fence_ipmilan pcmk_delay_base=n1:5s
+		echo "<fencing-level id='a' target='n1' index='1' devices='dump'/>"
+		echo "<fencing-level id='b' target='n1' index='2' devices='power'/>"
+	} | cib_write
+	leaves_steps remove-disk --yes
+	cib_is_as_before
+}
 # In an unmanaged cluster, the delay must be in place when the administrator reads the advice.
 remove_advises_two_node_only_with_a_fence_delay() {
 	manager_is none
@@ -373,6 +383,7 @@ remove_advises_two_node_only_with_a_fence_delay() {
 	remove_adds_delays 0 delay=5 ip=192.0.2.12
 	remove_adds_delays 0 ip=192.0.2.11 delay=5
 	remove_ignores_the_delay_of_a_backup_device
+	remove_accepts_the_delay_of_the_level_after_kdump
 	remove_adds_delays 0 ip=192.0.2.11 pcmk_delay_max=30s
 	remove_adds_delays 2 ip=192.0.2.11 meta_priority=0 priority-fencing-delay=15
 	remove_adds_delays 0 ip=192.0.2.11 meta_priority=1 priority-fencing-delay=15
