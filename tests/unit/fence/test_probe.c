@@ -68,3 +68,24 @@ TEST(broken_backup_method_is_lost_redundancy, agents_setup)
 	plan(&config, 3, "psu=1,do=deny");
 	is(fence_test(session_for(3)), FENCE_FAILED);
 }
+
+/* Return the enum fence_history_flag mask for node 2, if stonith_admin runs these commands. */
+static unsigned long history_flags(const char *commands)
+{
+	char script[256];
+
+	(void)snprintf(script, sizeof(script), "#!/bin/sh\n%s\n", commands);
+	file("stonith_admin", 0755, script);
+	notes[0] = '\0';
+	is(fence_pacemaker_progress(session_for(2)), FENCE_SUCCEEDED);
+	return strtoul(notes, NULL, 10);
+}
+
+/* A false report would pass the turn on while an operation is still pending. */
+TEST(pacemaker_is_idle_only_if_its_history_can_be_read, agents_setup)
+{
+	plan(&config, 2, "ip=near");
+	is(history_flags("echo '<pacemaker-result><list/></pacemaker-result>'"),
+	   FENCE_HISTORY_IDLE);
+	is(history_flags("exit 1"), 0);
+}

@@ -122,6 +122,23 @@ TEST(delay_is_recognized_unless_it_is_zero)
 	assert_true(device_of(BMC(NVPAIR("pcmk_delay_base", "n1:0;n2:5")))->delayed);
 }
 
+#define POLICY(value) NVPAIR("no-quorum-policy", value)
+
+static enum cib_policy policy_of(const char *options)
+{
+	parse_cib(options, "", "");
+	return cib.policy;
+}
+
+TEST(policy_is_freeze_only_if_it_can_have_no_other_value)
+{
+	is(policy_of(""), CIB_POLICY_STOP);
+	is(policy_of(POLICY("freeze")), CIB_POLICY_FREEZE);
+	is(policy_of(POLICY("freeze") POLICY("stop")), CIB_POLICY_STOP);
+	is(policy_of(POLICY("freeze") POLICY("demote")), CIB_POLICY_OTHER);
+	is(policy_of(POLICY("freeze") POLICY("ignore")), CIB_POLICY_IGNORE);
+}
+
 TEST(stopped_device_and_other_resources_are_left_out)
 {
 	parse_cib("",

@@ -284,6 +284,20 @@ TEST(vote_is_withdrawn_and_requests_are_refused_when_the_turn_is_over, pacemaker
 	is(m.evictions, 0);
 }
 
+TEST(handover_waits_for_a_request_that_follows_the_loss_of_quorum, pacemaker_does_not_fence)
+{
+	m.in.probe.progress.idle_ms = 0;
+	cycles(TURN_CYCLES + 2);
+	m.stays_quorate = m.in.cs.quorate = false;
+	cycles(2);
+	m.in.probe.progress.idle_ms = m.tick_ms;
+	cycles(20);
+	is(m.s.role, QD_STATE_MASTER);
+	m.in.probe.progress.idle_ms = m.tick_ms;
+	cycle();
+	is(written()->ext.successor, 2);
+}
+
 TEST(turn_has_no_limit_while_fencing_is_suspended, pacemaker_does_not_fence)
 {
 	m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS;
@@ -334,6 +348,26 @@ TEST(master_waits_for_its_agent_before_it_steps_down, pacemaker_does_not_fence)
 	quorum_is_lost();
 	is(m.fences, 1);
 	is(written()->ext.successor, 2);
+}
+
+/* Node 3 could take over, but the agent for node 2 is still running. */
+TEST(turn_does_not_pass_to_a_third_partition_while_an_agent_runs, master)
+{
+	traffic_stalls();
+	peer_ring(2, 3, qd_bit(2));
+	peer_ring(3, 4, qd_bit(3));
+	set_membership(2, qd_bit(1));
+	m.stays_quorate = m.in.cs.quorate = true;
+	m.in.fencing.pacemaker = QD_PACEMAKER_FENCES;
+	m.in.probe.progress =
+		(struct qd_fence_progress){ .unfenced = qd_bit(2) | qd_bit(3), .freezes = true };
+	cycles(2);
+	fencing_is_requested();
+	cycles(TURN_CYCLES + 2);
+	is(m.logged[QD_LOGMSG_TURN_OVER], 0);
+	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_FAILED);
+	cycle();
+	is(m.logged[QD_LOGMSG_TURN_OVER], 1);
 }
 
 TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
