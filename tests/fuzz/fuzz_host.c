@@ -70,7 +70,8 @@ static void check_queue(void)
 static void check_watchdog(void)
 {
 	char error[WATCHDOG_ERROR_LEN] = "";
-	int rc = watchdog_check("/dev/null", 10, false, error, sizeof(error));
+	const struct stat st = { .st_rdev = makedev(10, 130) };
+	int rc = check_sys(&st, "/dev/watchdog", 10, error, sizeof(error));
 
 	MUST(rc == 0 || rc == -EBUSY || rc == -ERANGE);
 	MUST((rc == 0) == (error[0] == '\0'));
