@@ -5,8 +5,8 @@
 # one service, and has watchdogs and IPMI fence devices. The disk returns at the end of each
 # scenario, which must not disturb any node. Needs FUSE, ipmi_sim and fence_ipmilan.
 #
-# Environment: TOKEN  token timeout in ms (default: 1500). The times in the manual page were
-#                     measured with corosync's default of 3000.
+# Environment: TOKEN  token timeout in ms (default: 1500 for two nodes, 4000 for three). The times
+#                     in the manual page were measured with corosync's default of 3000.
 #              NODES  cluster sizes: "2", "3" or "2 3" (default: a random one; both with RIG_LONG)
 # shellcheck disable=SC2119	# the optional arguments are not needed
 # shellcheck source=tests/integration/cluster/cluster.sh
@@ -178,9 +178,11 @@ node_that_boots_alone_waits_for_manual_confirmation() {
 	await "$RIG_MASTER_S" node_quorate 1
 }
 
+# qdiskd fences one token timeout after the new membership. With three nodes, Pacemaker's request must
+# come well before that, or two nodes may fence at once; see the limitations in qdisk-overview(7).
 begin() {
 	local n
-	cluster_start "$1" votes=$(($1 - 1)) votes_unset=1 token="${TOKEN:-1500}" default_times=1 lun=faulty quorumd='watchdog="/run/fakedog/watchdog"'
+	cluster_start "$1" votes=$(($1 - 1)) votes_unset=1 token="${TOKEN:-$(($1 == 2 ? 1500 : 4000))}" default_times=1 lun=faulty quorumd='watchdog="/run/fakedog/watchdog"'
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise the BMCs' address changes when n1 dies
 	sed -i -E "s/port=\"n(.)\"/ip=\"$RIG_NET.10\1\"/
 		s/agent=\"fence_rig\" [^ ]*\"/agent=\"fence_ipmilan\" username=\"fence\" password=\"secret\" lanplus=\"1\" cipher=\"3\" power_wait=\"0\"/" \
