@@ -150,6 +150,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->mark_voting = s->corosync.connected = s->corosync.quorate = false;
 	s->corosync.device_disabled = s->two_node = false;
 	s->unused_slots_fail = s->storage.in_cib = true;
+	s->restart_required = false;
 	s->node_count = QD_NODE_MAX;
 	s->heuristic_count = QD_HEURISTICS_MAX;
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
