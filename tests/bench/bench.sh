@@ -125,7 +125,7 @@ cell_pause() {
 	local ms tolerated=0
 	peer_begins "$1" >&2
 
-	# The agent creates its state file anew at each start, so a restart removes this mark.
+	# The agent deletes its state file when it stops, so this text is gone after a restart of the service.
 	node_exec 1 sh -c 'echo marked > /run/service.state'
 	for ((ms = PAUSE_FIRST_MS; ms <= PAUSE_LAST_MS; ms += PAUSE_STEP_MS)); do
 		node_freeze 1
