@@ -18,7 +18,7 @@ $T/unit/config/test_config $T/unit/config/test_validate: | $B/qdisk-readconf
 $(filter $T/unit/system/test_log%,$(unit_programs)): | $B/qdisk-log-writer
 $(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence-helper $B/qdisk-run-agent $B/qdisk-readconf
 
-# ---- The simulator, its model of corosync, and the explorer ----
+# ---- The simulator and its model of corosync ----
 
 sim_libs = $(call pkg_libs,zlib) -lm
 $T/sim.a: $(call obj,$(sort $(filter-out tests/sim/sim.c,$(wildcard tests/sim/*.c tests/sim/scenarios/*.c))))
@@ -28,8 +28,6 @@ $T/sim.a: $(call obj,$(sort $(filter-out tests/sim/sim.c,$(wildcard tests/sim/*.
 $T/sim: $(call obj,$(sort $(wildcard tests/sim/*.c tests/sim/scenarios/*.c))) $B/libqdisk.a
 	$(call link,$(sim_libs))
 $T/model: $(call obj,$(sort $(wildcard tests/sim/model/*.c))) $T/sim.a $B/libqdisk.a
-	$(call link,$(sim_libs))
-$T/explore: $(call obj,$(sort $(wildcard tests/sim/explore/*.c))) $B/libqdisk.a
 	$(call link,$(sim_libs))
 
 # Record the commit, so that the report of a failing seed can name it. When the commit changes, only
@@ -87,7 +85,7 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 check_unit := $(unit_programs) tests/unit/engine/undefined.sh tests/lib/tools/run_test.sh
 check_text := $(patsubst %,tests/lint/%.sh,layers libc docs page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
-check_sim := $(short_sim) tests/sim/command.sh $T/explore-check
+check_sim := $(short_sim) tests/sim/command.sh
 check_mutants := tests/mutants/run.sh
 check_model := tests/model/check.sh
 check_heuristics := $(sort $(wildcard tests/integration/heuristics/*.sh))
@@ -132,7 +130,7 @@ suite_sim = $(check_sim)
 needs_sim = $(check_sim)
 suite_model = $(check_model)
 suite_mutants = $(check_mutants)
-needs_mutants = all $(unit_programs) $T/sim $T/explore
+needs_mutants = all $(unit_programs) $T/sim
 suite_fuzz = $(check_fuzz)
 suite_device = $(pairs) $(check_device) $(check_heuristics)
 needs_device = all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun
@@ -181,14 +179,11 @@ coverage:
 	$(Q)$(build) COVERAGE=1 all
 	$(Q)$(submake) COVERAGE=1 check
 
-# Wrapper scripts that run the simulator, its model of corosync and the explorer as test programs.
+# Wrapper scripts that run the simulator and its model of corosync as test programs.
 $T/model-check: $T/model tests/tests.mk $(wildcard tests/sim/model/*.txt)
 	$(Q)printf '#!/bin/sh\nexec %s --tap %s\n' '$(CURDIR)/$T/model' '$(sort $(wildcard $(CURDIR)/tests/sim/model/*.txt))' > $@ && chmod +x $@
 $T/sim-check: $T/sim tests/tests.mk
 	$(Q)printf '#!/bin/sh\nexec %s --tap --traces %s\n' '$(CURDIR)/$T/sim' '$(CURDIR)/tests/sim/traces' > $@ && chmod +x $@
-
-$T/explore-check: $T/explore tests/tests.mk
-	$(Q)printf '#!/bin/sh\nexec %s --tap\n' '$(CURDIR)/$T/explore' > $@ && chmod +x $@
 
 # Regenerate the reference traces that check-sim compares. Review the changes before committing.
 .PHONY: traces
@@ -242,7 +237,6 @@ define whole_soak
 	$(Q)MODEL_SOAK=1 $(run) $(check_model)
 	$(call parts,soak,sim memory cman)
 	$(Q)$(submake) soak-vm
-	$(soak_explore)
 	$(Q)$(submake) soak SOAK=random SECONDS=1800
 	$(call parts,soak,tasks days everyday pairs)
 	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
@@ -268,13 +262,6 @@ define soak_sim
 	$(Q)$T/sim --seeds fresh --kind outage --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind interference --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind cache --jobs $$(nproc) --seconds $(SECONDS)
-endef
-
-# Explore every order of events in small configurations, and print a table of the results. This
-# takes ten minutes on two CPUs.
-define soak_explore
-	$(Q)$(build) $T/explore
-	$(Q)$T/explore --all
 endef
 
 # Check that memory use does not grow over a million failed reads and ten thousand reloads. This

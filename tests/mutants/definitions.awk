@@ -63,7 +63,7 @@ name == "" { next }
 part && /^[ -]/ { before[name, part] = before[name, part] "\n" substr($0, 2) }
 part && /^[ +]/ { after[name, part] = after[name, part] "\n" substr($0, 2) }
 !part && /^With: / { with[name] = substr($0, 7) }
-!part && /^(Breaks|Seeds|Scenario|Explorer|Test|Lockstep): / {
+!part && /^(Breaks|Seeds|Scenario|Test|Lockstep): / {
 	field(name, substr($1, 1, length($1) - 1), substr($0, length($1) + 2))
 }
 

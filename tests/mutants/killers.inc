@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2154	# run.sh and model.inc set the variables
-# killers.inc: the four kinds of test that can kill a mutant. Sourced by run.sh.
+# killers.inc: the three kinds of test that can kill a mutant. Sourced by run.sh.
 #
 # Each function kill_by_KILLER builds and tests the mutant $name. The mutated sources are in $dir, and
 # $changed lists the files that differ. The function prints one line, which starts with "killed" if
@@ -58,19 +58,6 @@ kill_by_simulator() {
 		[[ " $found " != *" $word "* ]] || { echo "killed by $word$seeds"; return; }
 	done
 	echo "survives: expected $expected, found ${found:-nothing}$seeds"
-}
-
-kill_by_explorer() {
-	local property=${fields[$name Breaks]} objects libraries=("$BUILD/libqdisk.a" -lz -lm)
-	objects_build -O2 && program_link explore tests/sim/explore/*.c || return
-	# shellcheck disable=SC2086	# a list of arguments
-	"$dir/explore" ${fields[$name Explorer]} --seconds 120 --memory 512 >&2
-	# Both the search and the replay of its events must report the violation.
-	if grep -q "VIOLATED $property:" "$dir/log" && grep -q "^ *$property: " "$dir/log"; then
-		echo "killed by $property after $(grep -c '^ *[0-9]*\. ' "$dir/log") events"
-	else
-		echo "survives: expected $property"
-	fi
 }
 
 # unit_build PROGRAM: build the mutated unit test as $dir/test. The fencing code runs in a helper

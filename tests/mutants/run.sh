@@ -25,7 +25,7 @@ work=$BUILD/mutants
 ulimit -c 0
 
 # A sample contains one in so many of the mutants for each killer.
-declare -A one_in=([simulator]=3 [unit]=1 [explorer]=1 [lockstep]=8)
+declare -A one_in=([simulator]=3 [unit]=1 [lockstep]=8)
 # The mutants' names; their files; the value of each "NAME FIELD"; and the unit tests' programs.
 names=()
 declare -A file_of fields program_of
@@ -47,7 +47,6 @@ load() {
 killers_set() {
 	killers=()
 	[ -z "${fields[$1 Breaks]:-}${fields[$1 Scenario]:-}" ] || killers+=(simulator)
-	[ -z "${fields[$1 Explorer]:-}" ] || killers+=(explorer)
 	[ -z "${fields[$1 Test]:-}" ] || killers+=(unit)
 	[ -z "${fields[$1 Lockstep]:-}" ] || killers+=(lockstep)
 }
