@@ -273,7 +273,7 @@ sanitized := SANITIZE=address,undefined CFLAGS='-O1 -g1'
 sanitize_build = $(Q)$(build) $(sanitized) tests >/dev/null
 define lint_sanitize
 	$(sanitize_build)
-	$(Q)$(submake) $(sanitized) check_sim='$$(short_sim)' check TESTS='unit sim'
+	$(Q)$(submake) $(sanitized) check TESTS='unit sim'
 endef
 
 # ---- The manual as HTML ----
