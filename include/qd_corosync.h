@@ -105,14 +105,6 @@ struct qd_corosync {
 	 * the current membership; 0 if there is none. The ack itself was given at some later
 	 * time. */
 	uint64_t liveness_acked_ms;
-	/* Members that have promised not to conclude from this node's missing heartbeats that it
-	 * has lost quorum. Outage mode needs that promise from all running peers. See
-	 * qdiskd/protocol/outage.c. */
-	qd_mask promised_by;
-	qd_mask pair_claimed_by; /* those of `promised_by` whose promise has `claims_pair` set */
-	/* Each of those promises answers a liveness message of this node. This is when the oldest
-	 * of these messages was sent, so every promise was reported later; 0 if there is none. */
-	uint64_t promised_ms;
 };
 
 #endif

@@ -153,6 +153,7 @@ struct qd_engine {
 	uint32_t restart_digests[QD_NODE_MAX];
 	/* Passed to every step; see qd_engine_set_fencing(). */
 	struct qd_fencing_input fencing;
+	_Atomic uint64_t *memory; /* see qd_engine_set_memory(); NULL if there is none */
 
 	/* The current cycle. */
 	enum qd_engine_phase phase;
@@ -235,6 +236,14 @@ void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
  * tick.
  */
 void qd_engine_set_booted(struct qd_engine *engine, bool booted);
+
+/**
+ * Take over what the previous daemon has left in `memory`, and keep qd_guard_memory() there from now
+ * on. Call this before the first tick.
+ *
+ * @param memory  must outlive the daemon, and be 0 after each boot; the caller keeps ownership
+ */
+void qd_engine_set_memory(struct qd_engine *engine, _Atomic uint64_t *memory);
 
 /**
  * Pass on the ring ID that the previous daemon has last recorded, after a restart for a new
@@ -330,9 +339,11 @@ void qd_engine_corosync_changed(struct qd_engine *engine);
  *
  * @param incarnation  the value that was passed to the `fence` operation. If the node has begun a
  *                     new incarnation since, the result is recorded but has no other effect.
+ * @param first_hand   the operation is known to have begun after this daemon started, and after the
+ *                     node last returned; see qd_needs_first_hand_news()
  */
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-		      enum qd_fence_result result);
+		      enum qd_fence_result result, bool first_hand);
 
 /**
  * Submit a request to fence a node. The caller must have checked that the user is authorized. The

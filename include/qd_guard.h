@@ -20,8 +20,19 @@
  * The check covers every slot on the disk, and not only those of the configured nodes, because this
  * node may have missed the addition of another one.
  *
+ * Outage mode is a second source of grants, which needs no disk. A node announces it with a flag in
+ * its slot, and is "ready" once it has read the flag back. The rules depend on the size of the cluster:
+ *
+ *   6. Pair. A ready node may vote while its peer is "stopped": the node knows first-hand that the
+ *      peer's daemon has ended since its own began. A new daemon may itself be the successor of the one
+ *      that was stopped. It therefore gets no grant apart from its peer until it is "released", either
+ *      by such news of its own, or by a block of the peer that names its incarnation. The peer gives
+ *      up its news before it writes that block.
+ *   7. Majority. A node becomes ready only if no mark may belong to a minority. It may then vote in
+ *      any majority. A minority gets no grant while a node outside it has the flag and is not fenced.
+ *
  * The guard is pure: it performs no I/O, reads no clock and allocates no memory. It never sees the
- * protocol's state. qdisk-safety(7) gives the proof, and tests/model/guard.pml is the model.
+ * protocol's state. qdisk-safety(7) gives the proof, and tests/model/ has the models.
  *
  * Conventions for all functions: `params` are the parameters in effect, `id` is a node ID from 1 to
  * QD_NODE_MAX, and times are milliseconds of CLOCK_BOOTTIME. No function can fail, and none keeps a
@@ -50,8 +61,9 @@ struct qd_guard_peer {
 	uint64_t incarnation, heartbeat_seq;
 	uint32_t flags; /* QD_EXT_* flags */
 	uint32_t quorum, interval_ms, vote_lifetime_ms;
-	qd_mask view;
-	qd_mask nodes; /* its members, and the nodes in its configuration */
+	uint32_t releases; /* see struct qd_status_ext */
+	qd_mask view, members;
+	qd_mask nodes; /* the nodes in its configuration */
 	struct qd_ring_id ring;
 };
 
@@ -131,6 +143,24 @@ struct qd_guard {
 			until_ms; /* a grant ends at this time, unless a later block is read back */
 	} grant;
 
+	/* Outage mode. See qdiskd/guard/outage.c. */
+	struct {
+		bool allowed;	/* see qd_guard_allow_outage_mode() */
+		bool announced; /* the block that was submitted last has QD_EXT_OUTAGE_MODE */
+		qd_mask nodes;	/* the list of nodes in that block */
+		bool ready;	/* the flag has been read back, and every block since has had it */
+		/* The peers that cannot be voting on the strength of news that this node has stopped. */
+		qd_mask released;
+		/* The peer of a pair if it has stopped, and this node has not released a later
+		 * daemon of it; otherwise 0. */
+		qd_mask stopped;
+		bool joined; /* the peer of a pair has been a member since this node booted */
+		/* This daemon has submitted a shutdown record that its peer may take for such news. */
+		bool left_peer;
+		uint64_t
+			inherited; /* the previous daemon's qd_guard_memory(), until it is applied */
+	} outage;
+
 	qd_mask disk_slots; /* the slots on the disk; 0 until a read has covered all of them */
 	struct qd_guard_vote vote; /* the last vote that was passed on */
 	/* Since when a cast that corosync executed late has been in flight; 0 if none is. */
@@ -160,10 +190,19 @@ void qd_guard_init(struct qd_guard *guard, const struct qd_params *params, uint6
 void qd_guard_set_past_ring(struct qd_guard *guard, struct qd_ring_id ring);
 
 /**
- * Tell the guard that the previous daemon may have cast the vote in outage mode, without a mark.
- * The mark then conflicts with every other partition until corosync has confirmed a withdrawal.
+ * Get what the next daemon on this node may take over from this one, so that restarting qdiskd on the
+ * last node of a pair neither costs the vote nor gets the absent peer fenced.
+ *
+ * The caller must store the value after every step, before it carries out the actions, in a place that
+ * outlives the daemon but not a reboot.
  */
-void qd_guard_inherit_outage_vote(struct qd_guard *guard);
+uint64_t qd_guard_memory(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Pass on the last qd_guard_memory() of the previous daemon since the boot, or 0 if there was none.
+ * Call this directly after qd_guard_init().
+ */
+void qd_guard_recall(struct qd_guard *guard, const struct qd_params *params, uint64_t memory);
 
 /* ---- Observations ---- */
 
@@ -206,6 +245,26 @@ void qd_guard_observe_fencing(struct qd_guard *guard, const struct qd_params *pa
 /** Record that a peer has been powered off at some time since the local corosync started. */
 void qd_guard_observe_power_off(struct qd_guard *guard, uint32_t id);
 
+/**
+ * Report first-hand news that a peer has stopped: power fencing that began after this daemon started
+ * has succeeded, or an administrator has just confirmed that the peer is off. The guard trusts this
+ * report. It notices clean shutdowns by itself.
+ *
+ * @param incarnation  the one that had last been read when the fencing began, or 0 if none had. The
+ *                     report has no effect if the guard has read another incarnation since.
+ */
+void qd_guard_observe_stop(struct qd_guard *guard, const struct qd_params *params, uint32_t id,
+			   uint64_t incarnation);
+
+/** Give up the news that a peer has stopped, because it is running again. This is always safe. */
+void qd_guard_forget_stop(struct qd_guard *guard, uint32_t id);
+
+/**
+ * State whether this node may use outage mode. The initial value is params->outage_mode, which must be
+ * false unless all nodes have the same number of votes.
+ */
+void qd_guard_allow_outage_mode(struct qd_guard *guard, bool allowed);
+
 /* ---- Decisions ---- */
 
 /**
@@ -214,7 +273,9 @@ void qd_guard_observe_power_off(struct qd_guard *guard, uint32_t id);
  * @param[in,out] block  a block with an extension. The caller sets QD_EXT_VOTING to ask for a grant
  *                       for the current membership. The guard overwrites that flag, the view,
  *                       QD_EXT_COROSYNC_RESTARTED, QD_EXT_IN_USE, the ring ID, the members, the
- *                       configured nodes, the quorum, the interval and vote_lifetime.
+ *                       configured nodes, the quorum, the interval and vote_lifetime. The caller
+ *                       sets QD_EXT_OUTAGE_MODE to announce outage mode, and lists the peer of a
+ *                       pair as online to release it. The guard overwrites ext.releases.
  */
 void qd_guard_stamp(struct qd_guard *guard, const struct qd_params *params, struct qd_block *block,
 		    uint64_t now_ms);
@@ -228,10 +289,8 @@ struct qd_guard_request {
 	uint64_t good_until_ms; /* for a cast: the protocol's own deadline for it */
 	bool unregisters;	/* the quorum device is being unregistered */
 
-	/* The guard trusts the next two members. See qdisk-safety(7), "Trusted code". */
-	bool outage_grant; /* outage mode allows a cast without a grant from the disk */
-	/* The marks cannot arbitrate, because the disk is split or a peer outside the membership may
-	 * be in outage mode. This also ends the grant. */
+	/* The marks cannot arbitrate, because the disk is split. This also ends the grant. The guard
+	 * trusts this member; see qdisk-safety(7), "Trusted code". */
 	bool forbidden;
 };
 
@@ -275,6 +334,18 @@ static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_m
 {
 	return guard->grant.given && now_ms < guard->grant.until_ms;
 }
+
+/** Return true if this node is ready for outage mode, so that its peers expect it to use that. */
+bool qd_guard_outage_ready(const struct qd_guard *guard, const struct qd_params *params);
+
+/** Return true if outage mode allows a cast in the current membership, with or without the disk. */
+bool qd_guard_outage_grant(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Get the nodes outside the membership that may be voting in outage mode. No cast passes while there
+ * is one. The set is empty while the daemon is not connected to corosync.
+ */
+qd_mask qd_guard_outage_blockers(const struct qd_guard *guard, const struct qd_params *params);
 
 /**
  * Return true if the last read found a mark of this peer that prevents a grant for the current

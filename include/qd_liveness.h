@@ -19,13 +19,6 @@ struct qd_liveness_msg {
 	 * the traffic still flows. The flag only causes the messages to be sent, and is not part of
 	 * them. It is unrelated to the partition probes of struct qd_probe. */
 	bool probe;
-	/* The sender promises the nodes in `acked` not to conclude from their missing heartbeats
-	 * that they have lost quorum, so that they can enter outage mode. See
-	 * qdiskd/protocol/outage.c. */
-	bool promise;
-	/* With `promise`: the sender is one of a pair, and claims to be the node that stays quorate
-	 * if the two are separated in outage mode. */
-	bool claims_pair;
 	/* The nodes whose liveness the sender acknowledges: they are alive without the quorum disk,
 	 * and no node has fenced them. */
 	qd_mask acked;

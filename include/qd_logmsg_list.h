@@ -204,12 +204,15 @@ LOGMSG(MAINTENANCE, NOTICE, "maintenance",
 LOGMSG(MAINTENANCE_OVER, NOTICE, "maintenance-over", "the maintenance window has ended")
 /* This node enters outage mode. */
 LOGMSG(OUTAGE, WARNING, "disk-lost-for-all",
-       "entering outage mode: no node can reach the quorum disk, so the vote is cast without it. "
-       "Restore the disk before restarting any node or qdiskd")
-/* This node leaves outage mode, so its vote depends on the quorum disk again. */
-LOGMSG(OUTAGE_OVER, NOTICE, "outage-ended",
-       "leaving outage mode: this node's vote depends on the quorum disk again")
-/* This node has an outstanding promise to a missing node, which may be quorate in outage mode. */
+       "entering outage mode: no node of this partition can reach the quorum disk, so the cluster "
+       "runs without it; restore the disk")
+/* This node leaves outage mode, because it or another member has the quorum disk again. */
+LOGMSG(OUTAGE_OVER, NOTICE, "outage-ended", "leaving outage mode: the quorum disk decides again")
+/* One of a pair has lost both the disk and its peer, and has set the time for fencing that peer. */
+LOGMSG(OUTAGE_RACE, WARNING, NULL,
+       "node %N and the quorum disk are both unreachable; fencing that node in %A ms unless it "
+       "returns")
+/* A missing node may be quorate in outage mode. */
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
        "withholding the quorum disk vote: node %N is unreachable and may still be quorate in "
        "outage mode; waiting for it to rejoin or be fenced. If you have verified that it is "
@@ -260,8 +263,10 @@ REASON(MAY_BE_QUORATE,
 REASON(NODE_LIST_MISMATCH,
        "a running node has a different node list; load the same corosync.conf on all nodes")
 REASON(OUTAGE, "the cluster is running without the quorum disk (outage mode)")
-REASON(OUTAGE_PROMISE,
+REASON(OUTAGE_BLOCKED,
        "missing nodes may be quorate in outage mode; wait for fencing, or verify they are off "
        "and run 'qdisk-tool fence-ack --all'")
 REASON(TURN_OVER, "this partition has not fenced the other one in time")
+/* The guard's grant from outage mode applies, while this node has the disk. */
+REASON(UNCONTESTED, "this partition is a majority of the nodes, or the only other node has stopped")
 #endif

@@ -22,9 +22,7 @@
  *   voting mark    a flag that a node writes to its slot before it casts the vote, and clears only
  *                  when its corosync provably cannot report quorum because of that vote
  *   quorate set    the nodes that the master allows to cast the vote
- *   outage mode    the cluster stays quorate although no node can reach the quorum disk
- *   promise        a node's commitment to a peer, made before outage mode, not to conclude from
- *                  the peer's missing heartbeats that the peer has lost quorum
+ *   outage mode    the rules by which a node casts the vote without the quorum disk
  *
  * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
  *
@@ -96,6 +94,8 @@ struct qd_probe {
 	uint32_t id;	  /* the qd_partition.probe_id for which the probes were started */
 	uint32_t results; /* flags among QD_EXT_PROBE_RESULTS */
 	struct qd_fence_progress progress; /* kept up to date, and valid whatever `id` is */
+	/* The latest qd_state.outage.probe_id for which the rival's fence device has answered. */
+	uint32_t device_answered_id;
 };
 
 /** Whether the Pacemaker on this node wants failed nodes to be fenced. */
@@ -109,6 +109,10 @@ enum qd_pacemaker_fencing {
 struct qd_fencing_input {
 	enum qd_pacemaker_fencing pacemaker;
 	enum qd_fencer fencer;
+	/* Pacemaker may fence with sbd, a watchdog or a poison pill. Those rely on the victim's loss of
+	 * quorum or of the disk, so outage mode is not used. */
+	bool relies_on_watchdog;
+	bool freezes; /* Pacemaker's no-quorum-policy is "freeze" */
 	/* The periodic test on this node has found that it cannot fence some peer. The protocol makes
 	 * no decision from this; it only publishes it as QD_EXT_DEVICE_FAILS for status
 	 * displays. */
@@ -156,6 +160,7 @@ struct qd_input {
 	uint32_t fenced_node;
 	uint64_t fenced_incarnation;
 	enum qd_fence_result fenced;
+	bool first_hand; /* see qd_needs_first_hand_news() */
 
 	/* For QD_INPUT_FENCE_REQUEST, whose target is `fenced_node`. */
 	bool poison_pill; /* use poison-pill fencing, regardless of the fence= setting */
@@ -301,40 +306,42 @@ void qd_step_enforce(struct qd_state *state, const struct qd_input *in, struct q
  *           timed out, it has been evicted, or its state is QD_STATE_NONE;
  *         - it is not being fenced;
  *         - its voting mark does not conflict with this membership;
- *         - this node has no outstanding outage promise to it; see qd_outage_promised_to().
+ *         - it cannot be voting in outage mode; see qd_outage_blockers().
  */
 bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 
 /* ---- Disk outages: qdisk-protocol(7), "Outage mode" ---- */
 
+/** Return true if this node is ready for outage mode: it does not depend on the disk alone. */
+bool qd_outage_mode_possible(const struct qd_state *state);
+
+/** Return true if this node is ready for outage mode, and has reported that its disk has failed. */
+bool qd_runs_without_disk(const struct qd_state *state);
+
 /**
- * Check whether this node is running in outage mode and is still without the disk. The comment on
- * struct qd_outage compares this test with the related flags.
- *
- * @return true if the quorum disk failed for all nodes, is still unavailable to this node, and
- *         all running peers have made their promise to this node
+ * Return true if this node is in outage mode: it runs without the disk, and its partition was quorate
+ * when no daemon there had the disk. There are then no elections or evictions, so fencing does not need
+ * a master.
  */
 bool qd_in_outage_mode(const struct qd_state *state);
 
-/** Return true if the cluster could enter outage mode, should the disk fail for all nodes now. */
-bool qd_outage_mode_possible(const struct qd_state *state);
-
 /**
- * Get the peers to which this node has an outstanding promise. They may be running in outage mode,
- * so this node has promised not to conclude from their missing heartbeats that they have lost
- * quorum. The promise to a peer is normally released when that peer shuts down, is fenced, or
- * writes heartbeats that show that it has left outage mode. promises_release() in
- * qdiskd/protocol/outage.c lists all cases.
- */
-qd_mask qd_outage_promised_to(const struct qd_state *state);
-
-/**
- * Get the nodes outside this partition that may be quorate in outage mode. Until they have rejoined
- * or been fenced, this node neither casts the vote nor acts as master.
+ * Get the nodes outside this partition that may be quorate in outage mode. Until they have rejoined,
+ * been fenced or written otherwise, this node neither casts the vote nor acts as master.
  *
  * @return the set of these nodes; empty while the daemon is not connected to corosync
  */
 qd_mask qd_outage_blockers(const struct qd_state *state);
+
+/**
+ * Check whether this node can get the vote only by first-hand news that the peer of its pair has
+ * stopped. A fencing result is first-hand if the operation began after this daemon started, and after
+ * the peer last returned. The peer must then be fenced even if the disk or Pacemaker's history shows
+ * that this has been done.
+ *
+ * @param node_id  any value
+ */
+bool qd_needs_first_hand_news(const struct qd_state *state, uint32_t node_id);
 
 /* ---- Coordinated restart, which the manual describes in qdisk-admin(7), "Coordinated restart" ---- */
 
@@ -390,7 +397,7 @@ bool qd_shutdown_recorded(const struct qd_state *state);
  * Check, at the end of a shutdown, whether the watchdog may be disarmed.
  *
  * @return true if no peer can still rely on the watchdog for poison-pill fencing, because the
- *         shutdown record has been written or the node is stopping in outage mode
+ *         shutdown record has been written or the node is ready for outage mode
  */
 bool qd_may_disarm(const struct qd_state *state);
 
@@ -440,7 +447,7 @@ enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_
  *
  * @param node_id  1 to QD_NODE_MAX
  * @return true if the peer has written to its slot and has not yet been seen to miss heartbeats for
- *         its heartbeat_timeout; in outage mode, true if it is in corosync's membership
+ *         its heartbeat_timeout; if qd_runs_without_disk(), true if it is in corosync's membership
  */
 bool qd_peer_may_be_running(const struct qd_state *state, uint32_t node_id);
 
@@ -467,6 +474,7 @@ uint32_t qd_peer_silent_intervals(const struct qd_state *state, uint32_t node_id
  *
  *  - fencing the peer has failed, or has only cut it off from shared storage;
  *  - the peer is not a member, and has neither shut down nor been fenced;
+ *  - the peer may be quorate in outage mode, or this node needs first-hand news of it;
  *  - the peer is not a member, and its slot has never been readable; or
  *  - the quorum disk is fresh, and the peer has never written to it.
  *

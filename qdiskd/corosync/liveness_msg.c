@@ -7,9 +7,7 @@
  *   Offset  Type   Content
  *        0  u32    magic
  *        4  u16    version
- *        6  u16    flags: 1 if the sender's quorum disk has failed; 2 if the sender makes an outage
- *                  promise to the nodes that it acknowledges; 4 if it claims to be the winner of a
- *                  pair
+ *        6  u16    flags: 1 if the sender's quorum disk has failed
  *        8  u32    sender's node ID
  *       12  u32    ring ID: node ID
  *       16  u64    ring ID: sequence number
@@ -25,9 +23,7 @@
 #define MESSAGE_MAGIC	 0x51444C57u /* "QDLW" */
 #define MESSAGE_VERSION	 2u
 #define FLAG_DISK_FAILED 1u
-#define FLAG_PROMISE	 2u
-#define FLAG_CLAIMS_PAIR 4u
-#define FLAGS_KNOWN	 (FLAG_DISK_FAILED | FLAG_PROMISE | FLAG_CLAIMS_PAIR)
+#define FLAGS_KNOWN	 FLAG_DISK_FAILED
 #define HEADER_BYTES	 40u
 
 void liveness_msg_begin(struct liveness_msg *w, uint64_t random)
@@ -104,9 +100,7 @@ size_t liveness_msg_encode(struct liveness_msg *w, uint32_t node_id,
 		size += 8;
 	}
 	put32(bytes, MESSAGE_MAGIC);
-	put32(bytes + 4, MESSAGE_VERSION << 16 | (message->disk_failed ? FLAG_DISK_FAILED : 0) |
-				 (message->promise ? FLAG_PROMISE : 0) |
-				 (message->claims_pair ? FLAG_CLAIMS_PAIR : 0));
+	put32(bytes + 4, MESSAGE_VERSION << 16 | (message->disk_failed ? FLAG_DISK_FAILED : 0));
 	put32(bytes + 8, node_id);
 	put32(bytes + 12, w->ring.node_id);
 	put64(bytes + 16, w->ring.seq);
@@ -175,9 +169,6 @@ bool liveness_msg_receive(struct liveness_msg *w, uint32_t from, const void *dat
 	w->heard[from - 1].disk_ok_ms = failed ? 0 : now_ms;
 	w->heard[from - 1].number = get64(bytes + 24);
 	w->heard[from - 1].disk_failed = failed;
-	w->heard[from - 1].promised_ms =
-		get32(bytes + 4) & FLAG_PROMISE ? sent_ms(w, acked_number(w, bytes)) : 0;
-	w->heard[from - 1].claims_pair = get32(bytes + 4) & FLAG_CLAIMS_PAIR;
 	w->liveness_acked_ms = later(w->liveness_acked_ms, sent_ms(w, acked_number(w, bytes)));
 	return true;
 }
@@ -210,13 +201,4 @@ void liveness_msg_export(const struct liveness_msg *w, uint64_t ok_since_ms, str
 	cs->disk_ok = liveness_msg_disk_ok(w, cs->members, ok_since_ms);
 	cs->round_trip_sent_ms = w->round_trip_sent_ms;
 	cs->liveness_acked_ms = w->liveness_acked_ms;
-	cs->promised_by = cs->pair_claimed_by = cs->promised_ms = 0;
-	for_each_node (id, cs->disk_failed) {
-		uint64_t at_ms = w->heard[id - 1].promised_ms;
-
-		if (at_ms && (!cs->promised_by || at_ms < cs->promised_ms))
-			cs->promised_ms = at_ms;
-		cs->promised_by |= at_ms ? qd_bit(id) : 0;
-		cs->pair_claimed_by |= at_ms && w->heard[id - 1].claims_pair ? qd_bit(id) : 0;
-	}
 }

@@ -42,10 +42,6 @@ struct liveness_msg {
 		bool disk_failed; /* it reports that the peer's quorum disk has failed */
 		uint64_t
 			disk_ok_ms; /* its arrival time if it reports a working disk; otherwise 0 */
-		/* If it makes a promise to this node, the send time of the message that it
-		 * acknowledges; otherwise 0. */
-		uint64_t promised_ms;
-		bool claims_pair; /* the peer claims to be the winner of a pair */
 	} heard[QD_NODE_MAX];
 };
 

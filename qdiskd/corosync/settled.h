@@ -4,7 +4,7 @@
  *
  * Without this record, a daemon that starts between the death of a peer and the new membership
  * would have to assume such a cast, and the vote guard would have corosync killed. The record is one
- * byte in a file that outlives the daemon. It says "settled" only while cs_echo_settled() is true
+ * number in a file that outlives the daemon. It says "settled" only while cs_echo_settled() is true
  * and no poll is under way, so it is valid at whatever moment the daemon dies. It need not survive
  * a reboot, because corosync's messages do not either.
  */
@@ -12,15 +12,16 @@
 #define QD_COROSYNC_SETTLED_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 /** The record. It is mapped into memory, so that a change needs no system call and cannot fail. */
 struct cs_settled {
-	_Atomic char *byte; /* NULL if there is no record */
+	_Atomic uint64_t *word; /* NULL if there is no record */
 };
 
 /**
  * Open or create the file, which keeps the previous daemon's record. If the file system has no room
- * for the byte, the file stays empty, and this daemon and the next one find "not settled".
+ * for the number, the file stays empty, and this daemon and the next one find "not settled".
  *
  * @param[out] ret_record  release it with cs_settled_close()
  * @return 0 or negative errno. The caller must not vote after an error, because the file might keep

@@ -360,14 +360,15 @@ static size_t on_fence_missing(const struct request *q)
 
 /* Record a fencing operation of the node's current incarnation that the daemon has not run itself.
  * The daemon's own operation is no longer needed, and its result is ignored. */
-static void fenced_externally(const struct request *q)
+static void fenced_externally(const struct request *q, bool first_hand)
 {
 	struct qd_engine *engine = &q->d->engine;
 
 	fence_drop(&q->d->fence, q->id);
-	q->d->fencing.running[q->id - 1] = q->d->fencing.next[q->id - 1] = 0;
+	q->d->fencing.superseded |= qd_bit(q->id);
+	q->d->fencing.next[q->id - 1] = 0;
 	qd_engine_fenced(engine, q->id, engine->state.peer[q->id - 1].block.incarnation,
-			 q->command->result);
+			 q->command->result, first_hand);
 	status_refresh(q->d);
 }
 
@@ -402,7 +403,9 @@ static size_t on_fence_done(const struct request *q)
 		return reply(q, "refused",
 			     "the node has started a new incarnation since fencing began");
 	report_outcome(q, "fence-reported", "success, reported by fence_qdisk or fence_node");
-	fenced_externally(q);
+
+	/* The agent may have begun before this daemon started. */
+	fenced_externally(q, /* first_hand */ false);
 
 	/* If the node runs on without its storage, the test of its devices puts that in the
 	 * status. */
@@ -419,7 +422,8 @@ static size_t on_fence_ack(const struct request *q)
 
 	/* No eviction notice applies to a slot that this daemon has never been able to read, so each
 	 * node needs its own confirmation. */
-	const bool never_readable = peer && peer->slot_read && !peer->block_valid;
+	const bool never_readable =
+		peer && (peer->slot_read || qd_runs_without_disk(s)) && !peer->block_valid;
 	char reason[QD_NODE_NAME_LEN + 200];
 
 	if (peer_refusal(q) && !never_readable)
@@ -441,7 +445,7 @@ static size_t on_fence_ack(const struct request *q)
 	}
 	report_outcome(q, "fence-confirmed", "overridden by administrator intervention");
 	fencing_confirmed(q->d, q->id);
-	fenced_externally(q);
+	fenced_externally(q, /* first_hand */ true);
 	(void)snprintf(reason, sizeof(reason), "%s %u", daemon_node_name(q->d, q->id), q->id);
 	return reply(q, "ok", reason);
 }

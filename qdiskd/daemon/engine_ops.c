@@ -35,6 +35,7 @@
 #include "self_fence.h"
 #include "status_snapshot.h"
 #include "status_thread.h"
+#include "system/file.h"
 #include "system/log.h"
 #include "system/privileges.h"
 #include "unfence.h"
@@ -275,9 +276,12 @@ static int parts_watch(struct daemon *d)
 
 int engine_ops_open(struct daemon *d)
 {
+	_Atomic uint64_t *memory = NULL; /* stays mapped until the process ends */
 	bool booted;
-	int rc = parts_open(d);
+	int rc = file_map_word(RUN_DIR "/outage-memory", &memory);
 
+	if (rc == 0)
+		rc = parts_open(d);
 	if (rc == 0)
 		rc = parts_watch(d);
 	if (rc != 0)
@@ -310,6 +314,8 @@ int engine_ops_open(struct daemon *d)
 		       d->disk.device.sector_size, qd_label_capacity(&d->disk.label));
 	booted = instance_first_since_boot(RUN_DIR "/has-run");
 	qd_engine_set_booted(&d->engine, booted);
+	if (memory)
+		qd_engine_set_memory(&d->engine, memory);
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);

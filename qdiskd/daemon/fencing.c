@@ -5,6 +5,7 @@
  */
 #include "fencing.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 #include <syslog.h>
 
@@ -71,6 +72,72 @@ void fencing_confirmed(struct daemon *d, uint32_t node_id)
 	returns_cover(&d->fencing.returns, node_id, d->engine.state.cs.membership_count);
 }
 
+/* ---- First-hand results ---- */
+
+/* The pause between two reads of the history, until one has shown no pending operation. */
+#define HISTORY_PERIOD_MS 2000u
+
+static bool history_is_first_hand(const struct history_watch *w)
+{
+	return w->idle_ms > w->returned_ms;
+}
+
+static void on_history_message(void *arg, enum fence_msg kind, const char *text)
+{
+	struct history_watch *w = arg;
+
+	if (kind == FENCE_MSG_RESULT && (strtoul(text, NULL, 10) & FENCE_HISTORY_IDLE))
+		w->idle_ms = w->read_ms;
+}
+
+static void on_history_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
+{
+	(void)arg, (void)outcome, (void)now_ms; /* the result has arrived as a message */
+}
+
+static void history_read_start(struct daemon *d, uint32_t id, uint64_t now_ms)
+{
+	struct history_watch *w = &d->fencing.history;
+	const struct fence_task task =
+		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
+
+	w->read_ms = now_ms;
+	w->helper = (struct fence_helper){ .on_message = on_history_message,
+					   .done = on_history_done,
+					   .arg = w };
+
+	/* After a failure, the read is simply repeated. */
+	(void)fence_helper_start(&w->helper, &d->runner, FENCE_TASK_PROBE_HISTORY, &task, now_ms);
+}
+
+/* Notice each return of the peer of a pair, and then read the history until no operation is pending. */
+static void history_watch(struct daemon *d, const struct qd_state *s, uint32_t id)
+{
+	struct history_watch *w = &d->fencing.history;
+	const enum survey_state pacemaker = d->pacemaker.survey.state;
+	const uint64_t now_ms = daemon_now_ms();
+
+	if (w->incarnation != s->peer[id - 1].block.incarnation)
+		w->returned_ms = now_ms;
+	w->incarnation = s->peer[id - 1].block.incarnation;
+	w->returned_ms = MAX(w->returned_ms, d->fencing.returns.present_ms[id - 1]);
+	if (history_is_first_hand(w) || w->helper.running)
+		return;
+	if (pacemaker == SURVEY_ABSENT || pacemaker == SURVEY_STOPPED)
+		w->idle_ms = now_ms; /* a fencer that does not run has no operation */
+	else if (now_ms >= w->read_ms + HISTORY_PERIOD_MS)
+		history_read_start(d, id, now_ms);
+}
+
+/* Return the time from which a success in Pacemaker's history counts, or 0 if none does. */
+static uint64_t history_counts_from_s(const struct daemon *d, uint32_t id)
+{
+	if (qd_needs_first_hand_news(&d->engine.state, id) &&
+	    !history_is_first_hand(&d->fencing.history))
+		return 0;
+	return d->fencing.heartbeats.heartbeat_s[id - 1];
+}
+
 /* ---- Operations ---- */
 
 /* The action of an explicit request takes precedence over stonith-action. */
@@ -91,13 +158,17 @@ static bool dropped_by_quorum(const struct qd_state *s, uint32_t node_id)
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
-					 .since_s = d->fencing.heartbeats.heartbeat_s[node_id - 1],
+					 .since_s = history_counts_from_s(d, node_id),
 					 .leave_off = leaves_off(d, node_id, incarnation),
 					 .has_quorum = qd_fences_with_quorum(&d->engine.state),
 					 .dropped_by_quorum =
 						 dropped_by_quorum(&d->engine.state, node_id) };
 
 	d->fencing.running[node_id - 1] = incarnation;
+	d->fencing.superseded &= ~qd_bit(node_id);
+	d->fencing.first_hand &= ~qd_bit(node_id);
+	if (!seen.since_s || history_is_first_hand(&d->fencing.history))
+		d->fencing.first_hand |= qd_bit(node_id);
 	d->fencing.returns.started_in[node_id - 1] = d->engine.state.cs.membership_count;
 	if (fence_start(&d->fence, node_id, &seen) != 0)
 		log_line(LOG_ERR, "cannot start fencing node %s",
@@ -134,8 +205,9 @@ void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 	d->fencing.next[node_id - 1] = 0;
 	if (next != 0 && m->fencing && next == m->block.incarnation)
 		fencing_start(d, node_id, next);
-	else if (fenced != 0)
-		qd_engine_fenced(&d->engine, node_id, fenced, result);
+	else if (!qd_has(d->fencing.superseded, node_id))
+		qd_engine_fenced(&d->engine, node_id, fenced, result,
+				 qd_has(d->fencing.first_hand, node_id));
 	status_refresh(d);
 }
 
@@ -200,12 +272,16 @@ static uint64_t last_alive_ms(const struct daemon *d, const struct qd_state *s, 
 
 	/* During a disk outage, the peer may have been fenced and have rebooted since its last
 	 * heartbeat. Use its last sign of life over corosync if that is newer. */
-	if ((s->outage.active || qd_has(s->outage.promised_to, id)) &&
-	    m->last_traffic_ms > m->last_heartbeat_ms)
+	if (qd_runs_without_disk(s) && m->last_traffic_ms > m->last_heartbeat_ms)
 		alive_ms = m->last_traffic_ms;
 
 	/* The peer may also have returned without qdiskd. */
-	return alive_ms ? MAX(alive_ms, d->fencing.returns.present_ms[id - 1]) : 0;
+	alive_ms = alive_ms ? MAX(alive_ms, d->fencing.returns.present_ms[id - 1]) : 0;
+
+	/* An operation that was pending at the peer's return has ended before the history was idle. */
+	if (alive_ms && history_is_first_hand(&d->fencing.history))
+		alive_ms = MAX(alive_ms, d->fencing.history.idle_ms);
+	return alive_ms;
 }
 
 void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
@@ -214,6 +290,8 @@ void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_
 	for_each_node (id, state->params.nodes & ~qd_bit(state->params.node_id)) {
 		const struct qd_peer *m = &state->peer[id - 1];
 
+		if (state->params.outage_mode && state->params.node_count == 2)
+			history_watch(d, state, id);
 		fence_heartbeats_record(&d->fencing.heartbeats, id, last_alive_ms(d, state, id));
 		request_expire(d, id, m);
 		operation_expire(d, state, id);

@@ -37,12 +37,30 @@ struct node_returns {
 	uint32_t started_in[QD_NODE_MAX]; /* where the running operation began */
 };
 
+/**
+ * The evidence that an operation in Pacemaker's history has begun after the peer of a pair last
+ * returned. The history only shows when an operation has ended, so this daemon must have seen it without
+ * a pending one since then. Times are CLOCK_BOOTTIME.
+ */
+struct history_watch {
+	struct fence_helper helper;
+	uint64_t incarnation; /* the peer's, as last read */
+	uint64_t
+		returned_ms; /* when the peer last joined or began an incarnation, as noticed here */
+	uint64_t read_ms;    /* when the last read of the history began */
+	uint64_t idle_ms;    /* the same, for the last read that showed no pending operation */
+};
+
 /** The daemon's record of fencing. Arrays are at [node ID - 1]. All zero is the initial state. */
 struct fencing {
-	/* Incarnations; 0 for none. */
-	uint64_t running[QD_NODE_MAX];	 /* the one that the running operation fences */
-	uint64_t next[QD_NODE_MAX];	 /* the one to fence when that operation has ended */
-	uint64_t requested[QD_NODE_MAX]; /* the one that Pacemaker is still waiting for */
+	/* Incarnations. A node whose slot has not been read has the incarnation 0. */
+	uint64_t running[QD_NODE_MAX]; /* the one that the running operation fences */
+	uint64_t next[QD_NODE_MAX]; /* the one to fence when that operation has ended; 0 if none */
+	uint64_t
+		requested[QD_NODE_MAX]; /* the one that Pacemaker is still waiting for; 0 if none */
+	qd_mask superseded; /* the nodes whose running operation is no longer of interest */
+	qd_mask first_hand; /* the nodes for which a success of that operation is first-hand news */
+	struct history_watch history;
 	struct requested_action action[QD_NODE_MAX];
 	struct node_returns returns;
 	struct fence_heartbeats heartbeats;

@@ -219,9 +219,11 @@ void pacemaker_watch_tick(struct daemon *d)
 	w->members = d->cs_state.members;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);
-	qd_engine_set_fencing(&d->engine,
-			      (struct qd_fencing_input){ .pacemaker = fencing_of(&w->survey),
-							 .fencer = fencer_of(d),
-							 .device_fails = peer_device_fails(d) });
+	qd_engine_set_fencing(&d->engine, (struct qd_fencing_input){
+						  .pacemaker = fencing_of(&w->survey),
+						  .fencer = fencer_of(d),
+						  .relies_on_watchdog = w->survey.uses_watchdog,
+						  .freezes = w->survey.cluster.freezes,
+						  .device_fails = peer_device_fails(d) });
 	d->snapshot.suspension = suspension_of(d);
 }

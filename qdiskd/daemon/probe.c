@@ -52,6 +52,18 @@ static void on_device_message(void *arg, enum fence_msg kind, const char *text)
 	on_message(arg, kind, text);
 }
 
+/* For the race, any sign that the device can be reached is enough. */
+static void on_race_message(void *arg, enum fence_msg kind, const char *text)
+{
+	struct daemon *d = arg;
+
+	log_line(LOG_DEBUG, "%s", text);
+	if (kind != FENCE_MSG_RESULT || !(strtoul(text, NULL, 10) & QD_EXT_CAN_FENCE))
+		return;
+	d->probes.found.device_answered_id = d->probes.race_probe_id;
+	qd_engine_probed(&d->engine, d->probes.found);
+}
+
 /* The result is a mask of enum fence_history_flag, and the limit for an operation in ms. */
 static void on_history_message(void *arg, enum fence_msg kind, const char *text)
 {
@@ -93,6 +105,8 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 	};
 	if (helper == &d->probes.history.helper)
 		helper->on_message = on_history_message;
+	if (helper == &d->probes.race)
+		helper->on_message = on_race_message;
 	rc = fence_helper_start(helper, &d->runner, name, &task, daemon_now_ms());
 	if (rc != 0)
 		log_line(LOG_WARNING,
@@ -152,7 +166,8 @@ static void probes_start(struct daemon *d, const struct qd_partition *partition)
 	struct probes *p = &d->probes;
 
 	probes_cancel(d);
-	p->found = (struct qd_probe){ .id = partition->probe_id, .progress = p->found.progress };
+	p->found.id = partition->probe_id;
+	p->found.results = 0;
 	p->begun_s = (uint64_t)time(NULL);
 	device_probe_start(d, partition->probe_target);
 	helper_start(d, &p->network, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
@@ -225,12 +240,34 @@ static bool partition_has_won(const struct qd_state *s)
 	return s->cs.quorate;
 }
 
+/* Probe the rival's fence device as often as the protocol asks, but never twice at once. */
+static void race_probe_tick(struct daemon *d)
+{
+	const struct qd_state *s = &d->engine.state;
+	struct probes *p = &d->probes;
+
+	if (!s->outage.race.rival || s->outage.race.fence_ms) {
+		fence_helper_cancel(&p->race, &d->runner);
+		return;
+	}
+
+	/* A probe for the ranking may be left over from when the disk still worked. */
+	fence_helper_cancel(&p->device, &d->runner);
+	if (p->race.running || p->race_probe_id == s->outage.probe_id)
+		return;
+	p->race_probe_id = s->outage.probe_id;
+	fence_monitor_stop(d); /* many devices allow only one login */
+	helper_start(d, &p->race, login_take(p) ? FENCE_TASK_PROBE_DEVICE : FENCE_TASK_PROBE_PING,
+		     s->outage.race.rival);
+}
+
 void probes_tick(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
 	const struct qd_partition *partition = &s->partition;
 	const bool has_won = partition_has_won(s);
 
+	race_probe_tick(d);
 	if (!partition->nodes) {
 		probes_cancel(d);
 		progress_update(d);

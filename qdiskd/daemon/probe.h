@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
- * protocol/partition.c, and the probes themselves are in fence/probe.c. Nothing here blocks. */
+ * protocol/partition.c, and the probes themselves are in fence/probe.c. The probe of a
+ * fence device also serves the race in protocol/outage.c. Nothing here blocks. */
 #ifndef QD_DAEMON_PROBE_H
 #define QD_DAEMON_PROBE_H
 
@@ -28,7 +29,10 @@ struct probe_history {
 struct probes {
 	struct qd_probe found; /* the results so far */
 	struct fence_helper device, network, pacemaker;
-	uint64_t begun_s; /* wall clock when the probes were started */
+	struct fence_helper
+		race; /* probes the fence device for the race of a pair without the disk */
+	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
+	uint64_t begun_s;	/* wall clock when the probes were started */
 	struct probe_history history;
 	uint64_t login_allowed_ms[PROBE_LOGINS_MAX]; /* when each login may be used again */
 };

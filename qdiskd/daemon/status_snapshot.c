@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
@@ -139,9 +140,9 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	s->outage = (struct status_outage){
 		.active = qd_in_outage_mode(state),
 		.possible = qd_outage_mode_possible(state),
-		.pair_winner = state->outage.pair_winner,
-		.since_ms = state->liveness.last_write_ms,
-		.promised_to = qd_outage_promised_to(state) & ~state->cs.members,
+		.since_ms = MAX(state->liveness.last_write_ms, d->start_ms),
+		.blockers = qd_outage_blockers(state),
+		.stopped = state->guard.outage.stopped,
 	};
 	snapshot_corosync(d);
 }
@@ -172,7 +173,11 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 {
 	const struct qd_peer *m = &state->peer[id - 1];
 
-	if (!m->block_valid || !m->fence_attempts)
+	if (!m->fence_attempts)
+		return false;
+	if (qd_needs_first_hand_news(state, id))
+		return !m->fence_undefined && !m->fabric_fenced_incarnation;
+	if (!m->block_valid)
 		return false;
 
 	/* An attempt has succeeded. */
@@ -185,10 +190,10 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 	if (m->fence_undefined)
 		return false;
 
-	/* The master fences evicted peers, and any node fences a peer that has its outage promise. */
+	/* The master fences evicted peers, and a bidder those that may be in outage mode. */
 	if (qd_peer_evicted(m) && state->role == QD_STATE_MASTER)
 		return true;
-	return qd_has(d->snapshot.outage.promised_to, id);
+	return qd_has(d->snapshot.outage.blockers, id);
 }
 
 /*

@@ -48,8 +48,9 @@ static bool ext_unchanged(const struct qd_status_ext *before, const struct qd_st
 	return before->flags == after->flags && qd_ring_id_equal(before->ring, after->ring) &&
 	       before->members == after->members && before->view == after->view &&
 	       before->successor == after->successor && before->quorum == after->quorum &&
-	       before->nodes == after->nodes && timings_unchanged(before, after) &&
-	       fencing_unchanged(before, after) && maintenance_unchanged(before, after) &&
+	       before->nodes == after->nodes && before->releases == after->releases &&
+	       timings_unchanged(before, after) && fencing_unchanged(before, after) &&
+	       maintenance_unchanged(before, after) &&
 	       strncmp(before->node_name, after->node_name, sizeof(before->node_name)) == 0 &&
 	       strncmp(before->version, after->version, sizeof(before->version)) == 0;
 }

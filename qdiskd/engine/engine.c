@@ -164,6 +164,8 @@ static void engine_step(struct qd_engine *e, const struct qd_input *in)
 		e->ops->step(e->ops->ctx, &e->state, in, &e->out);
 	else
 		qd_step(&e->state, in, &e->out);
+	if (e->memory)
+		*e->memory = qd_guard_memory(&e->state.guard, &e->state.params);
 	if (e->state.self.incarnation == e->next_incarnation)
 		e->next_incarnation = e->ops->random(e->ops->ctx);
 	for (uint32_t i = 0; i < e->out.count && !e->ended; i++)
@@ -384,7 +386,7 @@ void qd_engine_corosync_changed(struct qd_engine *e)
 }
 
 void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnation,
-		      enum qd_fence_result result)
+		      enum qd_fence_result result, bool first_hand)
 {
 	struct qd_input in;
 
@@ -392,6 +394,7 @@ void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnatio
 	in.fenced_node = node_id;
 	in.fenced_incarnation = incarnation;
 	in.fenced = result;
+	in.first_hand = first_hand;
 	engine_step(e, &in);
 }
 
@@ -474,6 +477,12 @@ void qd_engine_init(struct qd_engine *e, const struct qd_engine_ops *ops,
 void qd_engine_set_booted(struct qd_engine *e, bool booted)
 {
 	e->state.booted = booted;
+}
+
+void qd_engine_set_memory(struct qd_engine *e, _Atomic uint64_t *memory)
+{
+	e->memory = memory;
+	qd_guard_recall(&e->state.guard, &e->state.params, *memory);
 }
 
 void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)

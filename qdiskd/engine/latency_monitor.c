@@ -79,7 +79,6 @@ struct qd_latencies qd_engine_latencies(const struct qd_engine *e)
 		.average_us = e->write_count ? e->write_us_sum / e->write_count : 0,
 		.last_us = e->write_us,
 		.read_us = e->read_us,
-		.write_us = e->write_us,
 		.read = e->reads.latency.last,
 		.read_ever = e->reads.latency.ever,
 		.write = e->writes.latency.last,

@@ -69,7 +69,8 @@ uint32_t qd_guard_quorum_mismatch(const struct qd_guard *g, const struct qd_para
 		const struct qd_guard_peer *peer = &g->peer[id - 1];
 
 		/* The peer may count on nodes whose addition this node has missed. */
-		const qd_mask unconfigured = peer->nodes & ~p->nodes & ~g->cs.members;
+		const qd_mask unconfigured =
+			(peer->nodes | peer->members) & ~p->nodes & ~g->cs.members;
 
 		if (peer->quorum &&
 		    guard_votes(p, outside | unconfigured, /* unknown_votes */ 1) >= peer->quorum)

@@ -17,6 +17,7 @@ void qd_guard_init(struct qd_guard *g, const struct qd_params *p, uint64_t now_m
 	g->counted.any = true;
 	g->slot.mark_until_ms = now_ms + qd_vote_lifetime_ms(p);
 	g->wake_ms = UINT64_MAX;
+	guard_outage_init(g, p);
 }
 
 void qd_guard_set_past_ring(struct qd_guard *g, struct qd_ring_id ring)
@@ -24,10 +25,11 @@ void qd_guard_set_past_ring(struct qd_guard *g, struct qd_ring_id ring)
 	g->process.past = ring;
 }
 
-void qd_guard_inherit_outage_vote(struct qd_guard *g)
+/* Return true if the previous daemon may have cast the vote in outage mode, which needs no mark. One of
+ * a pair may even have started without the disk, and written no block at all. */
+static bool may_have_voted_unmarked(const struct qd_guard *g, const struct qd_status_ext *ext)
 {
-	g->counted.any = true;
-	g->counted.common = 0;
+	return (ext->flags & QD_EXT_OUTAGE_MODE) || g->outage.announced;
 }
 
 /* Take over the previous daemon's mark, quorum and ring ID, because corosync may still count that
@@ -42,8 +44,10 @@ static void slot_inherit(struct qd_guard *g, const struct qd_slot *own)
 	 * unused. An unused slot proves nothing because the daemon may have used another disk. */
 	if (own->result != QD_SLOT_OK || !own->block.has_ext || !own->block.incarnation)
 		return;
-	g->counted.any = g->counted.any && (ext->flags & QD_EXT_VOTING);
-	g->counted.common = g->counted.any ? ext->view : 0;
+	if (!may_have_voted_unmarked(g, ext)) {
+		g->counted.any = g->counted.any && (ext->flags & QD_EXT_VOTING);
+		g->counted.common = g->counted.any ? ext->view : 0;
+	}
 	g->slot.recorded_quorum = ext->quorum;
 
 	/* If corosync still has the ring ID in this block, it has not restarted since the block was
@@ -115,6 +119,7 @@ void qd_guard_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_blo
 	ext->quorum = qd_guard_advertised_quorum(g, p);
 	ext->interval_ms = p->timings.interval_ms;
 	ext->vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(p);
+	guard_outage_stamp(g, p, b);
 	write_remember(g, p, b, now_ms);
 
 	/* The block may reach the disk at once, even if its write fails or hangs. Whatever it takes
@@ -153,7 +158,7 @@ bool qd_guard_needs_all_slots(const struct qd_guard *g, const struct qd_params *
  * a conflicting mark later, because that peer's own check finds this node's mark. */
 static void grant_try(struct qd_guard *g, const struct qd_params *p)
 {
-	if (!g->grant.checked || qd_guard_conflicting_nodes(g, p))
+	if (!g->grant.checked || qd_guard_conflicting_nodes(g, p) || qd_guard_outage_blockers(g, p))
 		return;
 	g->grant.given = true;
 	g->grant.alone = g->grant.alone || g->cs.members == qd_bit(p->node_id);
@@ -196,6 +201,7 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 			   uint64_t now_ms)
 {
 	const struct qd_slot *own = &slots[p->node_id - 1];
+	const bool own_is_valid = own->result == QD_SLOT_OK && own->block.has_ext;
 
 	if (!g->slot.inherited)
 		slot_inherit(g, own);
@@ -208,8 +214,9 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 	if (now_ms >= g->grant.until_ms)
 		grant_revoke(g);
 	g->grant.checked = false;
-	if (own->result == QD_SLOT_OK && own->block.has_ext)
+	if (own_is_valid)
 		own_slot_read(g, p, &own->block, now_ms);
+	guard_outage_observe_read(g, p, own, own_is_valid && is_last_write(g, &own->block));
 	if (!disk_slots)
 		g->grant.checked = false;
 	guard_disk_use_update(g, p);

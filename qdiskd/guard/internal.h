@@ -39,6 +39,27 @@ bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint
 /** Determine whether the cluster uses this disk, from the peers as they were last read. */
 void guard_disk_use_update(struct qd_guard *g, const struct qd_params *p);
 
+/* ---- qdiskd/guard/outage.c ---- */
+
+/** Initialize the state of outage mode in a guard that is all zero. */
+void guard_outage_init(struct qd_guard *g, const struct qd_params *p);
+
+/** Process the leaves and the membership in `cs`. Call this before copying `cs` to g->cs. */
+void guard_outage_observe_corosync(struct qd_guard *g, const struct qd_params *p,
+				   const struct qd_corosync *cs);
+
+/**
+ * Process a successful read, after the peers have been updated from it.
+ *
+ * @param own            this node's slot
+ * @param is_last_write  it holds the block that was submitted last, and that write had completed
+ */
+void guard_outage_observe_read(struct qd_guard *g, const struct qd_params *p,
+			       const struct qd_slot *own, bool is_last_write);
+
+/** Complete the flag QD_EXT_OUTAGE_MODE and the release in a block that is about to be written. */
+void guard_outage_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_block *b);
+
 /* ---- qdiskd/guard/count.c ---- */
 
 /**

@@ -55,7 +55,9 @@ static void block_remember(struct qd_guard_peer *peer, const struct qd_block *b,
 	peer->interval_ms = b->ext.interval_ms;
 	peer->vote_lifetime_ms = b->ext.vote_lifetime_ms;
 	peer->view = b->ext.view;
-	peer->nodes = b->ext.members | b->ext.nodes;
+	peer->releases = b->ext.releases;
+	peer->members = b->ext.members;
+	peer->nodes = b->ext.nodes;
 	peer->ring = b->ext.ring;
 }
 

@@ -85,6 +85,7 @@ void qd_guard_observe_corosync(struct qd_guard *g, const struct qd_params *p,
 		g->grant.checked = false;
 		g->grant.given = g->grant.alone;
 	}
+	guard_outage_observe_corosync(g, p, cs);
 	g->cs = *cs;
 	if (!cs->syncing)
 		g->process.met |= cs->members;
@@ -207,16 +208,21 @@ static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_pa
 
 /* Return true if some node may be writing its marks to another disk, or may be casting the vote in
  * outage mode. Such a node does not check this node's mark. */
-static bool marks_are_bypassed(const struct qd_guard *g, const struct qd_guard_request *request)
+static bool marks_are_bypassed(const struct qd_guard *g, const struct qd_params *p,
+			       const struct qd_guard_request *request)
 {
-	return g->cs.other_disk || request->forbidden;
+	return g->cs.other_disk || request->forbidden || qd_guard_outage_blockers(g, p);
 }
 
 /* Return true if another partition could be quorate without a mark that this node can read. */
 static bool marks_are_insufficient(const struct qd_guard *g, const struct qd_params *p,
 				   const struct qd_guard_request *request, uint64_t now_ms)
 {
-	if (!g->disk_in_use || marks_are_bypassed(g, request))
+	if (marks_are_bypassed(g, p, request))
+		return true;
+
+	/* A grant from outage mode does not rest on the marks, so the disk may be fresh or unread. */
+	if (!g->disk_in_use && !qd_guard_outage_grant(g, p))
 		return true;
 	return qd_guard_quorum_mismatch(g, p) || qd_guard_restart_blocker(g, p, now_ms);
 }
@@ -250,16 +256,20 @@ static enum qd_guard_verdict vote_pass(struct qd_guard *g, bool cast, uint64_t g
 static enum qd_guard_verdict cast_pass(struct qd_guard *g, const struct qd_params *p,
 				       const struct qd_guard_request *request, uint64_t now_ms)
 {
-	uint64_t until_ms = g->grant.until_ms - 1;
+	uint64_t until_ms = qd_guard_granted(g, now_ms) ? g->grant.until_ms - 1 : 0;
 
 	g->counted.common = g->counted.any ? g->counted.common & g->cs.members : g->cs.members;
 	g->counted.any = true;
 
-	/* In outage mode the peers wait because of their promises, and not because of the mark. */
-	if (request->outage_grant) {
-		until_ms = now_ms + p->timings.interval_ms;
+	/* In outage mode the peers wait because of the flag in the slot, and not because of the mark.
+	 * The slot may not even have been read, and a later read must not erase this vote. */
+	if (qd_guard_outage_grant(g, p)) {
+		const uint64_t renewal_ms = now_ms + p->timings.interval_ms;
+
+		until_ms = max_of(until_ms, renewal_ms);
+		g->slot.inherited = true;
 		g->slot.mark_until_ms =
-			max_of(g->slot.mark_until_ms, until_ms + qd_vote_lifetime_ms(p));
+			max_of(g->slot.mark_until_ms, renewal_ms + qd_vote_lifetime_ms(p));
 	}
 	return vote_pass(g, /* cast */ true, min_of(until_ms, request->good_until_ms), now_ms);
 }
@@ -267,7 +277,7 @@ static enum qd_guard_verdict cast_pass(struct qd_guard *g, const struct qd_param
 enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params *p,
 				      const struct qd_guard_request *request, uint64_t now_ms)
 {
-	const bool stands = g->vote.cast && answered(g);
+	const bool is_cast = g->vote.cast && answered(g);
 	bool barred, casts;
 	enum qd_guard_verdict kill;
 
@@ -277,17 +287,17 @@ enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params
 
 	/* A grant lasts only because later voters must check this node's mark. One that has not done
 	 * so may still be counted when it leaves outage mode, and only a new check finds its mark. */
-	if (marks_are_bypassed(g, request))
+	if (marks_are_bypassed(g, p, request))
 		grant_revoke(g);
 	barred = marks_are_insufficient(g, p, request, now_ms);
 	casts = request->wish == QD_GUARD_CAST && !barred &&
-		(request->outage_grant || qd_guard_granted(g, now_ms));
+		(qd_guard_outage_grant(g, p) || qd_guard_granted(g, now_ms));
 	kill = kill_verdict(g, p, request, casts, now_ms);
 	if (kill != QD_GUARD_NOTHING || g->cs.stalled)
 		return kill;
 	if (casts)
 		return cast_pass(g, p, request, now_ms);
-	if (request->wish == QD_GUARD_LEAVE_UNCHANGED && !(stands && barred))
+	if (request->wish == QD_GUARD_LEAVE_UNCHANGED && !(is_cast && barred))
 		return QD_GUARD_NOTHING;
 	if (withdrawal_waits(g, p, now_ms))
 		return QD_GUARD_NOTHING;

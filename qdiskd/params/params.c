@@ -512,6 +512,46 @@ static bool has_power_fencing(const struct qd_config *c)
 	return c->node_count > 0;
 }
 
+/* The default for fence_delay. It is the usual pcmk_delay_base of a two_node cluster. */
+#define FENCE_DELAY_DEFAULT_MS 5000u
+
+/* Return why outage mode cannot be used in this cluster, or NULL if it can. */
+static const char *outage_mode_obstacle(const struct qd_params *p)
+{
+	const uint32_t votes = p->node_count == 2 ? p->node_votes[qd_lowest(p->nodes) - 1] : 1;
+
+	for_each_node (id, p->nodes) {
+		if (p->node_votes[id - 1] != votes)
+			return p->node_count == 2 ? "the two nodes have different votes"
+						  : "not every node has one vote";
+	}
+	if (p->node_count > 2 && p->heuristic_count)
+		return "a majority would win against a minority with better heuristics";
+	return NULL;
+}
+
+static void resolve_outage_mode(struct resolver *l)
+{
+	const struct qd_config *c = l->config;
+	struct qd_params *p = l->params;
+	const bool by_agents = p->fencing && !p->poison_pill;
+	const bool by_default =
+		by_agents && !timings_are_explicit(&l->settings) && has_power_fencing(c);
+
+	p->fence_delay_ms = or_default(c->fence_delay_ms, FENCE_DELAY_DEFAULT_MS);
+	if (!or_default(c->outage_mode, by_default))
+		return;
+	if (!by_agents)
+		finding_attribute_error(
+			l, "outage_mode",
+			"outage mode needs fencing that works without the quorum disk; set "
+			"outage_mode to 0, or set fence to auto");
+	if (outage_mode_obstacle(p))
+		finding_info(l, "Outage mode is not used, because %s", outage_mode_obstacle(p));
+	else
+		p->outage_mode = true;
+}
+
 /* ---- Policy settings, and the interface ---- */
 
 static void resolve_policy(struct resolver *l)
@@ -531,14 +571,6 @@ static void resolve_policy(struct resolver *l)
 	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
-	p->outage_mode = or_default(c->outage_mode, p->fencing && !p->poison_pill &&
-							    !timings_are_explicit(&l->settings) &&
-							    has_power_fencing(c)) != 0;
-	if (p->outage_mode && (!p->fencing || p->poison_pill))
-		finding_attribute_error(
-			l, "outage_mode",
-			"outage mode needs fencing that works without the quorum disk; set "
-			"outage_mode to 0, or set fence to auto");
 	if (!p->fencing)
 		finding_attribute_warning(
 			l, "fence",
@@ -606,6 +638,7 @@ bool resolve_all(struct resolver *l)
 	resolve_policy(l);
 	timing_step(l, resolve_timeouts);
 	resolve_votes(l);
+	resolve_outage_mode(l);
 	resolve_device(l);
 	resolve_master_wins(l);
 	timing_step(l, check_token);

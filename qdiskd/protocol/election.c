@@ -55,12 +55,11 @@ static bool bidder_before(const struct qd_state *s, const struct bidder *a, cons
 
 /* ---- Masters ---- */
 
-/* Return true if nodes outside this partition may be quorate without the quorum disk. Either their
- * configuration gives them a smaller quorum (a quorum mismatch), or they may be in outage mode.
- * This node must then neither bid nor be master. */
+/* Return true if nodes outside this partition may be quorate without the quorum disk, because their
+ * configuration gives them a smaller quorum. This node must then neither bid nor be master. */
 static bool master_role_forbidden(const struct qd_state *s)
 {
-	return qd_guard_quorum_mismatch(&s->guard, &s->params) || qd_outage_blockers(s);
+	return qd_guard_quorum_mismatch(&s->guard, &s->params) != 0;
 }
 
 /* The last master's partition has the first turn in an election, unless the master has passed that
@@ -432,6 +431,9 @@ static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 	uint64_t until_ms = incarnation_end_ms(s, m);
 	uint64_t left_ms = 0;
 
+	/* That wait has no time limit, and its own message. */
+	if (qd_has(qd_outage_blockers(s), id))
+		return;
 	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
 		until_ms = qd_guard_mark_expiry_ms(&s->guard, &s->params, id);
 	else if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)

@@ -107,7 +107,8 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
  * tells them so. That includes daemons that start later. */
 static bool fencing_must_be_published(const struct qd_peer *m)
 {
-	return peer_fenced(m) && (!m->readable || (m->block.ext.flags & QD_EXT_VOTING));
+	return peer_fenced(m) &&
+	       (!m->readable || (m->block.ext.flags & (QD_EXT_VOTING | QD_EXT_OUTAGE_MODE)));
 }
 
 /* Return true if a peer that has not been evicted yet must be evicted now. */

@@ -217,6 +217,35 @@ bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id)
 	       m->read_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
 }
 
+/* A peer is normally fenced only if it was seen running. This exception lets a starting node end a wait
+ * that would be long for a survivor lease, and endless for outage mode. */
+bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	const struct qd_peer *m = peer_of(s, id);
+	const struct peer_timings timings = advertised_timings(m, &s->params);
+	const uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
+					    ? timings.heartbeat_timeout_ms
+					    : timings.eviction_timeout_ms;
+	const bool blocks = qd_has(qd_outage_blockers(s), id);
+
+	/* An unreadable slot may hide heartbeats. */
+	if (!m->block_valid || !m->readable || qd_has(s->cs.members, id))
+		return false;
+
+	/* The normal rules apply to a peer that was seen running, unless they consider it shut down. */
+	if (m->heartbeat_seen ? !blocks || heartbeats_expected(m)
+			      : !blocks && !(m->block.ext.flags & QD_EXT_SURVIVOR_LEASE))
+		return false;
+	if (s->cycle.start_ms < m->last_alive_ms + timeout_ms)
+		return false;
+
+	/* A peer that this node has not met since the boot may be booting too, or may only have lost its
+	 * path to the disk. It gets as long as for an ordinary vote. */
+	if (blocks && s->guard.outage.joined)
+		return true;
+	return now_ms - m->last_heartbeat_ms >= qd_guard_expiry_wait_ms(&s->guard, &s->params, id);
+}
+
 /* Return true if the peer has been without the disk for path_timeout, although it may be alive.
  * This does not apply to a peer that writes to the other half of a split disk. */
 static bool path_timeout_expired(const struct qd_state *s, uint32_t id)
@@ -359,12 +388,7 @@ static bool has_left_cleanly(const struct qd_state *s, uint32_t id)
 		return false;
 
 	/* Corosync reports the clean exit of the peer's daemon, or did so at an earlier tick. */
-	if (m->left_cleanly || qd_has(s->cs.left, id))
-		return true;
-
-	/* The end of this incarnation was recorded for outage mode, and fencing was not the
-	 * cause. */
-	return s->params.outage_mode && outage_peer_has_ended(m) && !peer_fenced(m);
+	return m->left_cleanly || qd_has(s->cs.left, id);
 }
 
 /* Return true if the peer claims to be master, but has timed out or is about to be declared

@@ -20,7 +20,7 @@ static bool held_only_by_dead_peers(const struct qd_state *s, uint64_t now_ms)
 {
 	for_each_node (id, peers(s)) {
 		if (peer_blocks_takeover(s, id, now_ms) && !peer_of(s, id)->dead &&
-		    !survivor_presumed_dead(s, id, now_ms))
+		    !peer_presumed_dead(s, id, now_ms))
 			return false;
 	}
 	return true;
@@ -63,19 +63,21 @@ static bool fencer_is_usable(const struct qd_state *s)
 }
 
 /* Return true if the peer can be fenced, and its fencing is neither done nor in progress. */
-static bool fence_is_open(const struct qd_state *s, const struct qd_peer *m)
+static bool fence_is_open(const struct qd_state *s, uint32_t id)
 {
+	const struct qd_peer *m = peer_of(s, id);
+
 	if (!(s->params.fencing && fencer_is_usable(s)) && !m->fence_wanted)
 		return false;
 
 	/* An operation applies to an incarnation, which only the peer's block can provide. */
-	if (!m->block_valid)
+	if (!m->block_valid && !qd_runs_without_disk(s))
 		return false;
 
 	/* Do not start a second operation, or retry if there is no means of fencing the peer. */
-	if (m->fencing || m->fence_undefined)
+	if (m->fencing || m->fence_undefined || peer_fabric_fenced(m))
 		return false;
-	return !peer_fenced(m) && !peer_fabric_fenced(m);
+	return !peer_fenced(m) || qd_needs_first_hand_news(s, id);
 }
 
 /* Return true if this node may fence the peer now without having been asked to. */
@@ -84,14 +86,14 @@ static bool may_fence_unrequested(const struct qd_state *s, uint32_t id, uint64_
 	const struct qd_peer *m = peer_of(s, id);
 
 	/* A block without an observed heartbeat may be left over from long ago. The exception is a
-	 * dead peer that has left a survivor lease behind. */
-	if (!m->heartbeat_seen && !survivor_presumed_dead(s, id, now_ms))
+	 * dead peer that would otherwise keep this node waiting. */
+	if (!m->heartbeat_seen && !peer_presumed_dead(s, id, now_ms))
 		return false;
 
 	/* The delay after the peer's failure, or the pause after a failed attempt, must be over. */
 	if (now_ms < m->fence_next_ms)
 		return false;
-	return !qd_fencing_suspended(s, now_ms);
+	return !qd_fencing_suspended(s, now_ms) && !outage_delays_fencing(s, now_ms);
 }
 
 /* Return true if this node is master and must fence the peer in order to cast the vote.
@@ -134,7 +136,7 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!fence_is_open(s, m) || s->turn.over)
+	if (!fence_is_open(s, id) || s->turn.over)
 		return false;
 	if (unreadable_slot_blocks_vote(s, id, now_ms))
 		return true;
@@ -145,6 +147,11 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	if (fences_for_master(s))
 		return peer_evicted(m);
 	if (!elect_won_but_held(s))
+		return false;
+
+	/* Without enough votes, fencing would only stop the nodes that may be quorate. */
+	if (qd_outage_blockers(s) &&
+	    node_votes(&s->params, s->cs.members) + s->params.votes < configured_quorum(&s->params))
 		return false;
 	return peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
 }
@@ -183,14 +190,20 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 	switch (result) {
 	case QD_FENCE_SUCCESS:
 		peer_record_off(s, id);
-		outage_record_peer_end(s, id);
+		if (in->first_hand)
+			qd_guard_observe_stop(&s->guard, &s->params, id, in->fenced_incarnation);
 		m->fenced = true;
 		m->survived_fencing = false;
 		m->fenced_incarnation = m->block.incarnation;
+		if (qd_needs_first_hand_news(s, id))
+			m->fence_next_ms = in->now_ms + fence_pause_ms(m->fence_attempts);
 		logmsg_add(out, QD_LOGMSG_FENCE_OK, id, 0, 0);
 		break;
 	case QD_FENCE_FABRIC:
 		m->fabric_fenced_incarnation = m->block.incarnation;
+
+		/* That cannot be recorded if no block has been read, and must not be repeated. */
+		m->fence_undefined = m->fence_undefined || !m->block_valid;
 		logmsg_add(out, QD_LOGMSG_FENCE_FABRIC, id, 0, 0);
 		break;
 	case QD_FENCE_UNDEFINED:
@@ -214,8 +227,9 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 		return;
 	m = peer_of(s, in->fenced_node);
 
-	/* The incarnation is 0 if the slot has never held a valid block. */
-	if (m->slot_read && m->block.incarnation == in->fenced_incarnation) {
+	/* The incarnation is 0 if the slot has never held a valid block, or has not been read. */
+	if ((m->slot_read || qd_runs_without_disk(s)) &&
+	    m->block.incarnation == in->fenced_incarnation) {
 		fence_result_apply(s, in->fenced_node, in->fenced, in, out);
 		return;
 	}
@@ -233,7 +247,7 @@ void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd
 
 	m->fenced = m->fencing_published = false;
 	m->survived_fencing = true;
-	m->ended_incarnation = 0;
+	qd_guard_forget_stop(&s->guard, id);
 	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);
 
 	/* Retry immediately after the first attempt, and with the usual delay after later ones. */
@@ -258,11 +272,8 @@ static bool surely_armed(const struct qd_peer *m)
 	if (m->outage_heartbeats_left)
 		return false;
 
-	/* The peer's daemon has ended, and may have been in outage mode, in which it disarms the
-	 * watchdog without a record in its slot. */
-	if (outage_peer_has_ended(m) && (m->block.ext.flags & QD_EXT_OUTAGE_CAPABLE))
-		return false;
-	return true;
+	/* A peer that has announced outage mode keeps petting the watchdog without the disk. */
+	return !(m->block.ext.flags & QD_EXT_OUTAGE_MODE);
 }
 
 /* Return how long, by the local clock, the peer can survive its last sign of life.
@@ -327,7 +338,7 @@ static bool poison_pill_hopeless(const struct qd_peer *m)
 {
 	/* The watchdog is not armed, or the peer may keep petting it because it assumes a disk
 	 * outage. */
-	if (!m->armed_ms || m->outage_heartbeats_left)
+	if (!m->armed_ms || m->outage_heartbeats_left || (m->block.ext.flags & QD_EXT_OUTAGE_MODE))
 		return true;
 
 	/* The peer may have shut down unnoticed. While its slot is unreadable, a block may still
@@ -336,9 +347,7 @@ static bool poison_pill_hopeless(const struct qd_peer *m)
 }
 
 /* Advance poison-pill fencing at a tick. Give up if the watchdog cannot be relied on; that
- * counts as a failure if fence agents can be tried next. Success is never reported for a peer
- * to which this node has an outstanding outage promise, because that peer may be in outage mode
- * and keep petting its watchdog. */
+ * counts as a failure if fence agents can be tried next. */
 static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 			     struct qd_actions *out)
 {
@@ -348,8 +357,7 @@ static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_in
 		logmsg_add(out, QD_LOGMSG_FENCE_UNARMED, id, 0, 0);
 		fence_result_apply(
 			s, id, fences_by_agents(s) ? QD_FENCE_FAILED : QD_FENCE_UNDEFINED, in, out);
-	} else if (poison_pill_certain(s, m, in->cycle_start_ms) &&
-		   !qd_has(qd_outage_promised_to(s), id)) {
+	} else if (poison_pill_certain(s, m, in->cycle_start_ms)) {
 		fence_result_apply(s, id, QD_FENCE_SUCCESS, in, out);
 	}
 }
@@ -362,6 +370,7 @@ static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
 	struct qd_action *a;
 
 	m->fencing = true;
+	m->fenced = false; /* the earlier fencing was not first-hand */
 	m->poison_pill_active = s->params.poison_pill || m->poison_pill_wanted;
 	m->fence_attempts++;
 	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, 0);
@@ -374,7 +383,7 @@ static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
 
 void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out)
 {
-	if (!s->params.poison_pill && fence_is_open(s, peer_of(s, id)))
+	if (!s->params.poison_pill && fence_is_open(s, id))
 		fence_start(s, id, out);
 }
 
@@ -395,7 +404,7 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 		fence_start(s, id, out);
 	if (m->poison_pill_active)
 		poison_pill_step(s, id, in, out);
-	if (s->role != QD_STATE_MASTER)
+	if (s->role != QD_STATE_MASTER && !qd_in_outage_mode(s))
 		m->fence_wanted = false; /* a request lapses with the master role */
 
 	/* A request that has not been started also lapses with the turn. */
@@ -420,7 +429,7 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 	 * Without the disk the eviction cannot be written, and Pacemaker must not wait for it. */
 	if (m->evict_next_tick && !s->liveness.msg.disk_failed)
 		return QD_FENCE_STATUS_IN_PROGRESS;
-	if (peer_fenced(m) && m->block_valid)
+	if (peer_fenced(m) && (m->block_valid || qd_runs_without_disk(s)))
 		return QD_FENCE_STATUS_DONE;
 	if (peer_fabric_fenced(m) && !poison_pill)
 		return QD_FENCE_STATUS_FABRIC_FENCED;
@@ -486,7 +495,7 @@ bool qd_peer_may_be_running(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (qd_in_outage_mode(s))
+	if (qd_runs_without_disk(s))
 		return qd_has(s->cs.members, id);
 
 	/* No daemon is known to have used the slot. */

@@ -27,6 +27,8 @@ bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
 
 	if (id == s->params.node_id)
 		return false;
+	if (qd_has(qd_outage_blockers(s), id) || qd_needs_first_hand_news(s, id))
+		return true;
 	if (fencing_settles_it(s, id))
 		return false;
 
@@ -47,11 +49,7 @@ bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
 		return true;
 
 	/* The peer has shut down, but its corosync may still count the vote. */
-	if (peer->block.ext.flags & QD_EXT_VOTING)
-		return true;
-
-	/* The peer may be running in outage mode, without writing to the disk. */
-	return qd_has(s->outage.promised_to, id);
+	return (peer->block.ext.flags & QD_EXT_VOTING) != 0;
 }
 
 bool qd_fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_status status)

@@ -24,6 +24,8 @@ void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_ac
 	out->want_immediate_cycle = false;
 	if (s->finished)
 		return;
+	qd_guard_allow_outage_mode(&s->guard,
+				   s->params.outage_mode && !in->fencing.relies_on_watchdog);
 	qd_guard_observe_corosync(&s->guard, &s->params, &in->cs, in->now_ms);
 	if (was_voting && !qd_guard_voting(&s->guard)) {
 		/* Another partition may be waiting for the block without the mark. */
@@ -133,13 +135,9 @@ static void actions_move_up(struct qd_actions *out, uint32_t from, uint32_t to)
 
 void qd_step_enforce(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	struct qd_guard_request request = {
-		.outage_grant = outage_votes(s, in->now_ms),
-	};
+	struct qd_guard_request request = { .forbidden = s->split_disk_peers != 0 };
 	uint32_t position, count;
 
-	/* A node in outage mode does not wait for the peers that lose to it. */
-	request.forbidden = s->split_disk_peers || (!request.outage_grant && qd_outage_blockers(s));
 	guard_report_fencing(s);
 	actions_collect(s, in->now_ms, out, &request);
 	position = first_action_after_vote(out);

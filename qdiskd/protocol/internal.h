@@ -5,7 +5,7 @@
  * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to
  * QD_NODE_MAX, and `m` is the state of a peer. Times are in milliseconds of CLOCK_BOOTTIME. No
  * function blocks, performs I/O or allocates memory. qdiskd/README defines the concepts, such as
- * the voting mark and outage promises, and qdisk-protocol(7) specifies the protocol. */
+ * the voting mark and outage mode, and qdisk-protocol(7) specifies the protocol. */
 #ifndef QD_PROTOCOL_INTERNAL_H
 #define QD_PROTOCOL_INTERNAL_H
 
@@ -277,8 +277,8 @@ bool elect_read_due(struct qd_state *s, uint64_t now_ms);
 /* ---- qdiskd/protocol/vote.c ---- */
 
 /**
- * Return true if the guard refuses a new grant because of this peer: its voting mark conflicts, or
- * it may still count a member of this partition from before that member's corosync restarted.
+ * Return true if the guard refuses a new grant because of this peer: its voting mark conflicts, it
+ * may be voting in outage mode, or it may still count a member of this partition from before that member's corosync restarted.
  */
 bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
@@ -423,48 +423,27 @@ bool survivor_votes(const struct qd_state *s, const struct qd_input *in);
 /** Return the additional wait for the lease in a peer's block `b`, or 0 if it has none. */
 uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b);
 
-/**
- * Return true if the peer has left a lease in its slot, was never seen writing heartbeats, and has
- * shown no sign of life for so long that it may be fenced.
- */
-bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms);
-
 /* ---- qdiskd/protocol/outage.c ---- */
-/**
- * Process shutdowns and rejoins that corosync reports. Call this before copying `cs` to `s->cs`.
- */
+/** Process the return of peers that corosync reports. Call this before copying `cs` to `s->cs`. */
 void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs);
 
-/** After a successful read, release promises and determine whether outage mode is possible. */
-void outage_apply_slots(struct qd_state *s, const struct qd_input *in);
-
-/** Exchange promises, enter outage mode and fence missing peers. Call this in every step. */
+/** Enter or leave outage mode, and fence without the disk. Call this in every step. */
 void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/**
- * Record that a peer has shut down or was fenced. This releases this node's promise to it. The peer
- * is no longer in outage mode, and its next daemon needs new promises to enter that mode.
- */
-void outage_record_peer_end(struct qd_state *s, uint32_t id);
-
-/** Return true if the incarnation in the peer's readable slot has shut down or was fenced. */
-bool outage_peer_has_ended(const struct qd_peer *m);
-
-/** Return true if outage mode lets this node cast the vote without the disk. */
+/** Return true if outage mode lets this node cast the vote, whatever the disk and the master say. */
 bool outage_votes(const struct qd_state *s, uint64_t now_ms);
 
+/** Return true if the running nodes outside `members` would keep that partition from voting. */
+bool outage_bars_partition(const struct qd_state *s, qd_mask members);
+
 /**
- * Leave outage mode if the quorum disk can decide again.
- *
- * @param reason the reason for the vote that this node would choose outside outage mode
+ * Return true if this node must not fence yet, because the nodes that block its vote may be a majority
+ * that has only lost the disk. Such a majority gets the time to fence first.
  */
-void outage_end(struct qd_state *s, enum qd_vote_reason reason, struct qd_actions *out);
+bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms);
 
-/** Leave outage mode immediately. Outstanding promises remain. */
-void outage_reset(struct qd_state *s);
-
-/** Return the QD_EXT_* flags that publish the outage state in this node's status block. */
-uint32_t outage_flags(const struct qd_state *s);
+/** Return QD_EXT_OUTAGE_MODE if this node's next block is to announce outage mode, and otherwise 0. */
+uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in);
 
 /* ---- qdiskd/protocol/failure_detector.c ---- */
 /**
@@ -485,6 +464,12 @@ bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id);
  * by the time that a membership without it can form, unless it gives a sign of life.
  */
 bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
+/**
+ * Return true if the peer cannot be declared dead, keeps this node waiting because of a survivor lease
+ * or of outage mode, and has shown no sign of life for so long that it may be fenced.
+ */
+bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
 /** Return true if the peer has been declared dead, is still silent, and is no longer a member. */
 bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);

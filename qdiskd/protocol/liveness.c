@@ -163,8 +163,7 @@ static bool master_possible_outside(const struct qd_state *s)
 /* Return the members that have lost the disk and whose liveness this node acknowledges.
  *
  * The receiver of a liveness ack keeps running and petting its watchdog, so this node withholds
- * the ack if a master may be evicting or fencing the receiver. While this node is making an outage
- * promise, liveness_send() does not use this function. */
+ * the ack if a master may be evicting or fencing the receiver. */
 static qd_mask liveness_acks(const struct qd_state *s, bool disk_failed, uint64_t now_ms)
 {
 	qd_mask others = s->cs.members & peers(s), failed = s->cs.disk_failed & others, nodes = 0;
@@ -239,8 +238,7 @@ static void peers_may_assume_outage(struct qd_state *s, bool disk_failed, uint64
 
 static bool liveness_msg_equal(const struct qd_liveness_msg *a, const struct qd_liveness_msg *b)
 {
-	return a->disk_failed == b->disk_failed && a->probe == b->probe &&
-	       a->promise == b->promise && a->claims_pair == b->claims_pair && a->acked == b->acked;
+	return a->disk_failed == b->disk_failed && a->probe == b->probe && a->acked == b->acked;
 }
 
 void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
@@ -248,18 +246,10 @@ void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 	struct qd_liveness_msg msg = { .disk_failed = disk_has_failed(s, now_ms),
 				       .probe = heartbeat_missing(s) };
 
-	s->liveness.disk_outage =
-		in_disk_outage(s, msg.disk_failed) || (msg.disk_failed && s->outage.active);
+	s->liveness.disk_outage = in_disk_outage(s, msg.disk_failed) ||
+				  (msg.disk_failed && qd_outage_mode_possible(s));
 	peers_may_assume_outage(s, msg.disk_failed, now_ms);
-
-	/* A promise also serves as a liveness ack, with the conditions of may_promise() in place of
-	 * those of liveness_acks(). Every peer that may be running is then a member and has lost
-	 * the disk, so no node can write an eviction. In addition, this node is fencing none of
-	 * them and has seen none of them evicted. */
-	msg.promise = s->outage.promising;
-	msg.claims_pair = msg.promise && s->outage.pair_winner;
-	msg.acked = msg.promise ? s->outage.promised_to & s->cs.disk_failed
-				: liveness_acks(s, msg.disk_failed, now_ms);
+	msg.acked = liveness_acks(s, msg.disk_failed, now_ms);
 	if (liveness_msg_equal(&msg, &s->liveness.msg))
 		return;
 	if (s->liveness.msg.disk_failed && !msg.disk_failed) {
@@ -402,8 +392,8 @@ static bool pet_is_due(const struct qd_state *s, const struct qd_input *in, bool
 	if (in->event == QD_INPUT_CYCLE || in->event == QD_INPUT_WRITTEN)
 		return true;
 
-	/* In outage mode, disk I/O may never complete, so every step is an occasion. */
-	if (qd_in_outage_mode(s))
+	/* Without the disk, I/O may never complete, so every step is an occasion. */
+	if (qd_runs_without_disk(s))
 		return true;
 	return slow && in->now_ms >= s->liveness.pet_ms + s->enforced.interval_ms;
 }

@@ -73,8 +73,9 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_MAY_BE_QUORATE] = "peer-may-be-quorate",
 		[QD_REASON_NODE_LIST_MISMATCH] = "nodelist-mismatch",
 		[QD_REASON_OUTAGE] = "outage-mode",
-		[QD_REASON_OUTAGE_PROMISE] = "outstanding-promise",
+		[QD_REASON_OUTAGE_BLOCKED] = "peer-may-be-in-outage-mode",
 		[QD_REASON_TURN_OVER] = "fencing-overdue",
+		[QD_REASON_UNCONTESTED] = "uncontested",
 	};
 
 	return reason < QD_REASON_COUNT ? codes[reason] : "unknown";

@@ -6,39 +6,6 @@
 
 static const char version[QD_VERSION_LEN] = QD_VERSION;
 
-/* Return true if the previous daemon may have been in outage mode. `conclusive` tells whether the
- * slot holds a complete block of that daemon. */
-static bool predecessor_may_be_in_outage(const struct qd_state *s, const struct qd_slot *slot,
-					 bool conclusive)
-{
-	const uint32_t flags = slot->block.ext.flags;
-
-	/* Without such a block, assume that the daemon was configured like this one. */
-	if (!conclusive)
-		return s->params.outage_mode;
-
-	/* A daemon that has shut down or was fenced is no longer in outage mode. */
-	if ((flags & QD_EXT_LEAVING) || slot->eviction.fenced)
-		return false;
-	return (flags & QD_EXT_OUTAGE_CAPABLE) != 0;
-}
-
-/* On the first read, assume the state of the previous daemon if it may have been in outage mode. It
- * may then have cast the vote without writing a voting mark. */
-static void outage_inherit(struct qd_state *s, const struct qd_slot *slot)
-{
-	const bool conclusive =
-		slot->result == QD_SLOT_OK && slot->block.has_ext && slot->block.incarnation;
-
-	if (s->own.was_read)
-		return;
-	s->own.was_read = true;
-	if (!s->outage.promised_to || !predecessor_may_be_in_outage(s, slot, conclusive))
-		return;
-	s->outage.promised_since_ms = s->self.start_ms;
-	qd_guard_inherit_outage_vote(&s->guard);
-}
-
 /* Return true if this node has been evicted and must self-fence.
  *
  * A notice applies if it names the current incarnation. Until that incarnation has completed
@@ -132,7 +99,7 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 	s->cycle.read_ok = false;
 	if (slot->result == QD_SLOT_OK)
 		enforced_timeouts_read_back(s, b);
-	outage_inherit(s, slot);
+	s->own.was_read = true;
 	if (slot->result != QD_SLOT_OK || own_torn(s, b)) {
 		if (!s->own.unreadable)
 			logmsg_add(out, QD_LOGMSG_OWN_SLOT_BAD, s->params.node_id, 0, 0);
@@ -200,7 +167,8 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 			 (has_registered ? 0u : QD_EXT_UNREGISTERED) | (armed ? QD_EXT_ARMED : 0u) |
 			 (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
-			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s) | s->partition.results,
+			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s, in) |
+			 s->partition.results,
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
 		.notices = notices_to_publish(s),
 		.watchdog_ms =

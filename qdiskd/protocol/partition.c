@@ -204,7 +204,8 @@ static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 	const bool can_fence = can_fence_others(s, members, running);
 
 	return (struct ranking){ {
-		[QD_BY_QUORUM] = votes + s->params.votes >= configured_quorum(&s->params),
+		[QD_BY_QUORUM] = votes + s->params.votes >= configured_quorum(&s->params) &&
+				 !outage_bars_partition(s, members),
 		[QD_BY_HEURISTICS] = nodes_with(s, running, QD_EXT_SCORE_LOW) != running,
 		[QD_BY_FENCING] = can_fence,
 		[QD_BY_CARRIER] = nodes_with(s, running, QD_EXT_NO_CARRIER) != running,

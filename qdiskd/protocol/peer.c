@@ -196,6 +196,9 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		 * heartbeat. */
 		m->last_heartbeat_ms = m->last_alive_ms = in->now_ms;
 		m->heartbeats_until_trusted = 2;
+
+		/* The result of an operation that began without the disk names no incarnation. */
+		m->fencing = false;
 	} else if (!same_incarnation) {
 		peer_new_incarnation(m, id, out);
 		peer_record_heartbeat(m, b, in->now_ms);

@@ -49,11 +49,11 @@ bool qd_shutdown_recorded(const struct qd_state *s)
 	return s->stop.left_ms != 0;
 }
 
-/* Peers do not use poison-pill fencing on a node in outage mode, so they do not rely on its
- * watchdog even if the shutdown record cannot be written. */
+/* Peers do not use poison-pill fencing on a node that has announced outage mode, so they do not rely
+ * on its watchdog even if the shutdown record cannot be written. */
 bool qd_may_disarm(const struct qd_state *s)
 {
-	return qd_shutdown_recorded(s) || (s->stop.leaving && s->outage.active);
+	return qd_shutdown_recorded(s) || (s->stop.leaving && qd_outage_mode_possible(s));
 }
 
 /* Return true if there is no need to wait any longer for the successor. Corosync often stops
@@ -91,6 +91,13 @@ static bool unregistration_over(struct qd_state *s, uint64_t now_ms)
 	return check_deadline(s, s->stop.leave_ms + s->params.timings.interval_ms, now_ms);
 }
 
+/* Return true if this daemon has submitted no block and cannot read the disk, as after a start without
+ * it. The peers then expect no shutdown record. */
+static bool has_never_had_disk(const struct qd_state *s)
+{
+	return s->self.heartbeat_seq == 0 && s->liveness.msg.disk_failed;
+}
+
 /* vote_step() has already withdrawn the vote. Each stage below has a time limit. */
 void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
@@ -121,6 +128,8 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		if (s->stop.successor)
 			logmsg_add(out, QD_LOGMSG_HANDED_OVER, s->stop.successor, 0, 0);
 		logmsg_add(out, QD_LOGMSG_STOPPED, s->params.node_id, 0, 0);
+		exit_with(s, out, 0);
+	} else if (s->stop.leaving && has_never_had_disk(s)) {
 		exit_with(s, out, 0);
 	} else if (check_deadline(s, s->stop.since_ms + STOP_LIMIT_MS, in->now_ms)) {
 		logmsg_add(out,

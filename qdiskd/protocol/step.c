@@ -127,10 +127,6 @@ void qd_state_init(struct qd_state *s, const struct qd_params *params, uint64_t 
 	memset(s, 0, sizeof(*s));
 	s->params = *params;
 	qd_guard_init(&s->guard, params, now_ms);
-
-	/* Outage promises are not stored, so assume that the previous daemon made one to every
-	 * peer. See qdiskd/protocol/outage.c. */
-	s->outage.promised_to = peers(s);
 	enforced_timeouts_reset(s);
 	longest_timings_update(s);
 	incarnation_begin(s, incarnation, now_ms);
@@ -144,13 +140,6 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 	assert(qd_has(next->nodes, next->node_id));
 	for_each_node (id, s->params.nodes & ~next->nodes)
 		memset(peer_mut(s, id), 0, sizeof(*peer_mut(s, id)));
-
-	/* The promises of outage mode were exchanged for the old set of nodes and votes. */
-	if (!next->outage_mode || next->nodes != s->params.nodes ||
-	    next->expected != s->params.expected ||
-	    memcmp(next->node_votes, s->params.node_votes, sizeof(next->node_votes)) != 0)
-		outage_reset(s);
-	s->outage.promised_to &= next->nodes;
 	s->up &= next->nodes;
 	s->elect.quorate_set &= next->nodes;
 	s->params = *next;
@@ -170,13 +159,12 @@ bool qd_may_remove(const struct qd_state *s, uint32_t id)
 	if (!m->slot_read || !left)
 		return false;
 
-	/* Removing the peer would discard the state of its fencing, the wait for its voting mark,
-	 * and this node's outage promise to it. */
+	/* Removing the peer would discard the state of its fencing, and the wait for its vote. */
 	if (m->fencing)
 		return false;
 	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
 		return false;
-	return !qd_has(qd_outage_promised_to(s), id);
+	return !qd_has(qd_outage_blockers(s), id);
 }
 
 /* Return the time from which peers may be about to replace or evict this node: when its
@@ -217,7 +205,7 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 	if (!check_deadline(s, heartbeat_age_origin_ms(s) + s->enforced.withdraw_timeout_ms,
 			    in->now_ms))
 		return;
-	if (s->self.has_heartbeat && !s->self.lapse_logged && !s->outage.active)
+	if (s->self.has_heartbeat && !s->self.lapse_logged && !outage_votes(s, in->now_ms))
 		logmsg_add(out, QD_LOGMSG_HEARTBEAT_OVERDUE, s->params.node_id, age_ms,
 			   s->own.unreadable);
 	s->self.lapse_logged = true;
@@ -231,7 +219,7 @@ static void check_own_heartbeat(struct qd_state *s, const struct qd_input *in,
 		return;
 
 	/* In outage mode the vote remains and no node is replaced, so nothing is logged. */
-	if (!s->outage.active)
+	if (!outage_votes(s, in->now_ms))
 		logmsg_add(out, QD_LOGMSG_NEW_INCARNATION, s->params.node_id, age_ms,
 			   s->own.unreadable);
 	incarnation_begin(s, in->random, in->now_ms);
@@ -361,7 +349,6 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 	liveness_confirm_write(s);
 	peers_update(s, in, out);
 	guard_report_fencing(s);
-	outage_apply_slots(s, in);
 	maintenance_update(s, in->now_ms, out);
 
 	/* Only ticks advance the counters, so that immediate cycles cannot shorten a timeout. */

@@ -118,30 +118,3 @@ uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b)
 		       ? qd_with_drift_ms(&s->params.timings, s->params.lease_ms)
 		       : 0;
 }
-
-/* A peer is normally fenced only if it was seen running. This exception lets a starting node end
- * the long wait for the lease of a dead holder. */
-bool survivor_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	const struct qd_peer *m = peer_of(s, id);
-	struct peer_timings timings = advertised_timings(m, &s->params);
-	uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
-				      ? timings.heartbeat_timeout_ms
-				      : timings.eviction_timeout_ms;
-
-	/* An unreadable slot may hide heartbeats. */
-	if (!m->block_valid || !m->readable)
-		return false;
-
-	/* The normal rules apply to a peer that was seen running, or that holds no lease. */
-	if (m->heartbeat_seen || !(m->block.ext.flags & QD_EXT_SURVIVOR_LEASE))
-		return false;
-	if (qd_has(s->cs.members, id))
-		return false;
-
-	/* The holder may only have lost its path to the disk, so wait as long as for an ordinary
-	 * vote. */
-	if (now_ms - m->last_heartbeat_ms < qd_guard_expiry_wait_ms(&s->guard, &s->params, id))
-		return false;
-	return now_ms - m->last_alive_ms >= timeout_ms;
-}

@@ -45,6 +45,8 @@ bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)
 		return true;
+	if (qd_has(qd_outage_blockers(s), id))
+		return true;
 	return qd_guard_mark_conflicts(&s->guard, &s->params, id);
 }
 
@@ -106,6 +108,16 @@ static bool heartbeat_overdue(const struct qd_state *s, uint64_t now_ms)
 	       qd_heartbeat_age_ms(s, now_ms) >= s->enforced.withdraw_timeout_ms;
 }
 
+/* Return true if this node waits for a missing peer because of outage mode. A node with the disk that
+ * does not run yet has a better reason. */
+static bool outage_blocks_vote(const struct qd_state *s, bool runs, uint64_t now_ms)
+{
+	if (runs && qd_outage_blockers(s))
+		return true;
+	return qd_runs_without_disk(s) && qd_needs_first_hand_news(s, qd_lowest(peers(s))) &&
+	       !survivor_lease_valid(s, now_ms);
+}
+
 /* Return true, and set `reason`, if this node must not vote regardless of the master. The first
  * matching reason is reported:
  *   - the daemon is stopping, or the parameters disable the vote;
@@ -130,8 +142,8 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_VOTE_DISABLED;
 	else if (s->ranking.outranked)
 		*reason = QD_REASON_OUTRANKED;
-	else if ((runs || qd_in_outage_mode(s)) && qd_outage_blockers(s))
-		*reason = QD_REASON_OUTAGE_PROMISE;
+	else if (outage_blocks_vote(s, runs, now_ms))
+		*reason = QD_REASON_OUTAGE_BLOCKED;
 	else if (!runs)
 		*reason = node_lists_disagree(s, now_ms) ? QD_REASON_NODE_LIST_MISMATCH
 							 : QD_REASON_STARTING;
@@ -270,17 +282,20 @@ static bool answer_may_wait(const struct qd_state *s, const struct qd_input *in)
 }
 
 /* Return true if the answer to a membership change can wait no longer: one interval before
- * sync_timeout, or when this node's own I/O is more than an interval late. One hung storage path
- * must not hold up the sync phase of all nodes. A disk that is slow but works is allowed two of its
- * cycles in addition. This also schedules a wake-up for the first limit. */
+ * sync_timeout, or when this node's own I/O is so late that it reports a disk failure. One hung storage
+ * path must not hold up the sync phase of all nodes, but a single slow write must not cost quorum. A
+ * disk that is slow but works is allowed two of its cycles in addition. This also schedules a wake-up
+ * for the first limit. */
 static bool answer_overdue(struct qd_state *s, uint64_t now_ms)
 {
-	uint64_t interval_ms = s->params.timings.interval_ms;
+	const uint32_t interval_ms = s->params.timings.interval_ms;
+	const uint64_t late_ms =
+		disk_failure_report_delay_ms(s->params.eviction_timeout_ms, interval_ms);
 
 	return check_deadline(
 		       s, s->guard.membership.since_ms + s->params.sync_timeout_ms - interval_ms,
 		       now_ms) ||
-	       qd_heartbeat_age_ms(s, now_ms) > 2 * (interval_ms + s->cycle.slow_ms);
+	       qd_heartbeat_age_ms(s, now_ms) > late_ms + 2 * s->cycle.slow_ms;
 }
 
 /* Return true while the vote may be held, that is, neither renewed nor withdrawn. This is not a
@@ -338,25 +353,29 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	return QD_VOTE_WITHDRAWN;
 }
 
-/* Decide on the vote during and just after a disk outage. In outage mode, casting does not need
- * a completed cycle. */
-static enum qd_vote choose_in_outage(struct qd_state *s, const struct qd_input *in,
-				     enum qd_vote_reason *reason, struct qd_actions *out)
+/* Return true if the vote rests on the guard's grant from outage mode. */
+static bool is_by_outage_mode(enum qd_vote_reason reason)
 {
-	enum qd_vote vote = choose(s, in, reason);
+	return reason == QD_REASON_OUTAGE || reason == QD_REASON_UNCONTESTED;
+}
 
-	outage_end(s, *reason, out);
+/* Decide on the vote, and fall back on outage mode if the disk and the master do not provide it. Such a
+ * cast needs no completed cycle. It does not wait for the loss of a node either, because a first cast in
+ * the sync phase would let quorum drop for an instant. */
+static enum qd_vote choose_with_outage_mode(struct qd_state *s, const struct qd_input *in,
+					    enum qd_vote_reason *reason)
+{
+	const enum qd_vote vote = choose(s, in, reason);
+	const bool disk_failed = s->liveness.msg.disk_failed;
+
+	if (vote == QD_VOTE_CAST || (vote == QD_VOTE_UNCHANGED && !disk_failed))
+		return vote;
 	if (!outage_votes(s, in->now_ms))
 		return vote;
-	*reason = QD_REASON_OUTAGE;
+	*reason = disk_failed ? QD_REASON_OUTAGE : QD_REASON_UNCONTESTED;
 
-	/* Renew the vote at each tick. */
-	if (in->tick)
-		return QD_VOTE_CAST;
-
-	/* Between ticks, cast it only if it has not been cast for outage mode in this membership
-	 * yet. */
-	if (!s->guard.vote.cast || s->vote.reason != *reason || sync_answer_pending(s))
+	/* Renew the vote at each tick, and between ticks only if it is new. */
+	if (in->tick || !is_cast_here(s) || !is_by_outage_mode(s->vote.reason))
 		return QD_VOTE_CAST;
 	return QD_VOTE_UNCHANGED;
 }
@@ -366,7 +385,7 @@ static void vote_request(const struct qd_state *s, bool cast, uint64_t now_ms,
 			 struct qd_actions *out)
 {
 	struct qd_action *a = action_add(out, QD_ACT_VOTE);
-	bool by_disk = s->vote.reason != QD_REASON_OUTAGE;
+	bool by_disk = !is_by_outage_mode(s->vote.reason);
 
 	a->vote.cast = cast;
 	if (!cast)
@@ -446,8 +465,7 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	bool again;
 
 	if (cs_usable(&s->cs) && s->cs.ring.seq != 0 && !s->stop.unregister_sent)
-		vote = s->outage.promised_since_ms ? choose_in_outage(s, in, &reason, out)
-						   : choose(s, in, &reason);
+		vote = choose_with_outage_mode(s, in, &reason);
 	if (vote == QD_VOTE_WITHDRAWN && answer_waits_for_own_slot(s, in->now_ms))
 		vote = QD_VOTE_NONE;
 	vote_log(s, vote, reason, out);
@@ -459,7 +477,7 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	}
 
 	/* This cast does not follow a heartbeat, so vote_lifetime must be counted from now. */
-	if (vote == QD_VOTE_CAST && (reason == QD_REASON_OUTAGE || survivor_votes(s, in)))
+	if (vote == QD_VOTE_CAST && (is_by_outage_mode(reason) || survivor_votes(s, in)))
 		s->lease.voted_ms = in->now_ms;
 	if (vote == QD_VOTE_CAST) {
 		vote_request(s, /* cast */ true, in->now_ms, out);

@@ -84,9 +84,8 @@ static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask
 	qd_mask helped = disk && !s->corosync.device_disabled ? side & running(s) : 0;
 	struct outcome o = { .possible = true };
 
-	/* In a disk outage, the vote requires more than half of the node votes, or one of two
-	 * nodes. */
-	if (s->outage.active || s->outage.promised_to)
+	/* Without the disk, the vote requires a majority of the nodes, or one node of a pair. */
+	if (s->outage.active || s->outage.blockers)
 		helped = 2 * votes + (s->node_count == 2) > votes_of(s, UINT64_MAX) ? helped : 0;
 	else if (helped && s->master_wins)
 		helped = qd_has(helped, s->master) ? qd_bit(s->master) : qd_bit(qd_lowest(helped));
@@ -102,10 +101,13 @@ static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask
 	return o;
 }
 
-/* Two nodes with unequal votes are not a pair: one has a majority and need not wait for fencing. */
-static bool is_pair(const struct status_snapshot *s)
+/* Return true if `side` would have no quorum until it has fenced the other members. That is so for one
+ * of a pair without the disk, and for a minority of nodes that are ready for outage mode. */
+static bool waits_for_fencing(const struct status_snapshot *s, qd_mask side)
 {
-	return s->node_count == 2 && s->node[0].votes == s->node[1].votes;
+	if (s->node_count == 2)
+		return s->outage.active && !(s->outage.stopped & ~side);
+	return s->outage.possible && 2 * votes_of(s, side) < votes_of(s, UINT64_MAX);
 }
 
 /* Add what would stop the services on the nodes that stay quorate. `lost` must be fenced. */
@@ -152,8 +154,7 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
 					  /* disk */ true);
 
 		o.node = qd_lowest(nodes);
-		o.waits = s->outage.active && is_pair(s) &&
-			  (o.node == s->node_id) == s->outage.pair_winner;
+		o.waits = waits_for_fencing(s, s->corosync.members & ~qd_bit(o.node));
 		services_check(s, qd_bit(o.node), &o);
 		if (!worst.possible || is_worse(&o, &worst))
 			worst = o;
@@ -166,12 +167,12 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
  * nodes with the most votes, any that is active in Pacemaker may win, and not only the master. */
 static qd_mask partition_candidates(const struct status_snapshot *s)
 {
-	const qd_mask nodes = running(s), self = qd_bit(s->node_id);
+	const qd_mask nodes = running(s);
 	uint32_t most_votes = 0;
 	qd_mask best = 0;
 
 	if (s->outage.active)
-		return s->outage.pair_winner ? self : qd_bit(qd_lowest(nodes & ~self));
+		return nodes; /* the one that still reaches a fence device wins the race */
 	for_each_node (id, nodes) {
 		const uint32_t votes = votes_of(s, qd_bit(id));
 
@@ -185,6 +186,13 @@ static qd_mask partition_candidates(const struct status_snapshot *s)
 	return service_hosts(s, best) ? service_hosts(s, best) : best;
 }
 
+/* Return true if no single node could take the vote, because the others might be a majority in outage
+ * mode. They keep writing heartbeats, so none of them is fenced. */
+static bool majority_blocks_all(const struct status_snapshot *s)
+{
+	return s->outage.possible && 2 * qd_count(running(s)) > s->node_count + 2;
+}
+
 /* The result is that of the candidate with which the services would fare worst. */
 static struct outcome network_outcome(const struct status_snapshot *s)
 {
@@ -192,8 +200,9 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	struct outcome worst = { .possible = false };
 
 	for_each_node (id, candidates) {
-		struct outcome o = partition_outcome(s, qd_bit(id), /* disk */ true);
+		struct outcome o = partition_outcome(s, qd_bit(id), !majority_blocks_all(s));
 
+		o.waits = s->outage.active && waits_for_fencing(s, qd_bit(id));
 		services_check(s, members & ~qd_bit(id), &o);
 		if (!worst.possible || harm_of(&o) > harm_of(&worst))
 			worst = o;
@@ -206,6 +215,16 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	return worst;
 }
 
+/* Return true if the members need the vote, and outage mode would provide it. */
+static bool has_vote_without_disk(const struct status_snapshot *s)
+{
+	const uint32_t votes = votes_of(s, s->corosync.members);
+
+	if (!s->outage.possible || votes >= s->corosync.quorum)
+		return false;
+	return s->outage.stopped || 2 * votes > votes_of(s, UINT64_MAX);
+}
+
 static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss)
 {
 	qd_mask members = s->corosync.members, master = qd_bit(s->master) & members;
@@ -216,8 +235,7 @@ static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss
 	if (loss == LOSS_NETWORK)
 		return network_outcome(s);
 	o = partition_outcome(s, members,
-			      /* disk */ s->outage.possible &&
-				      votes_of(s, members) < s->corosync.quorum);
+			      /* disk */ has_vote_without_disk(s));
 	o.possible = members != 0 && !s->outage.active;
 	services_check(s, /* lost */ 0, &o);
 	return o;

@@ -150,11 +150,13 @@ struct status_snapshot {
 	char vote_reason[STATUS_REASON_LEN]; /* the reason for the state of the vote */
 	char reason[32]; /* the fixed code that corresponds to `why`; see qd_vote_reason_code() */
 	struct status_outage {
-		bool active;	     /* this node is in outage mode */
-		bool possible;	     /* it would enter outage mode if the disk became unavailable */
-		bool pair_winner;    /* if a pair splits in outage mode, this node stays quorate */
-		uint64_t since_ms;   /* time of the last successful write */
-		qd_mask promised_to; /* nodes outside the membership that may be in outage mode */
+		bool active;	   /* this node is in outage mode */
+		bool possible;	   /* it is ready for outage mode */
+		uint64_t since_ms; /* when this node last wrote to the disk, or else started */
+		qd_mask blockers;  /* nodes outside the membership that may be in outage mode */
+		/* The peer of a pair if this node may vote without the disk because that peer has
+		 * stopped; otherwise 0. */
+		qd_mask stopped;
 	} outage;
 	bool master_wins;  /* only the master casts the vote */
 	bool mark_voting;  /* this node's voting mark is set */

@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <sys/stat.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 void fd_close(int *fd)
@@ -56,4 +57,41 @@ int file_replace(const char *path, mode_t mode, enum file_sync sync, const char 
 	if (rc < 0)
 		(void)unlink(temp_path); /* best effort; rc has the original error */
 	return rc;
+}
+
+/* Map the file's first word. A shorter file gets that word first, if there is room for it. */
+static int word_map(int fd, _Atomic uint64_t **ret_word)
+{
+	const uint64_t zero = 0;
+	uint64_t word;
+	const ssize_t size = pread(fd, &word, sizeof(word), 0);
+	void *map = NULL;
+
+	if (size < 0)
+		return -errno;
+	if (size == sizeof(word) || pwrite(fd, &zero, sizeof(zero), 0) == sizeof(zero))
+		map = mmap(NULL, sizeof(word), PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+	if (map == MAP_FAILED)
+		return -errno;
+	*ret_word = map;
+	return 0;
+}
+
+int file_map_word(const char *path, _Atomic uint64_t **ret_word)
+{
+	int fd = open(path, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	int rc;
+
+	if (fd < 0)
+		return -errno;
+	rc = word_map(fd, ret_word);
+	fd_close(&fd); /* the mapping stays valid */
+	return rc;
+}
+
+void file_unmap_word(_Atomic uint64_t **word)
+{
+	if (*word)
+		(void)munmap((void *)*word, sizeof(**word)); /* cannot fail for a valid mapping */
+	*word = NULL;
 }

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 #include <sys/types.h>
 
 /**
@@ -31,5 +32,18 @@ enum file_sync { FILE_NO_SYNC, FILE_SYNC };
  * @return 0, or a negative errno, in which case the old file is unchanged
  */
 int file_replace(const char *path, mode_t mode, enum file_sync sync, const char *text, size_t size);
+
+/**
+ * Map a file that holds one number, so that the number outlives the process and a change of it needs
+ * no system call and cannot fail. A new file holds 0.
+ *
+ * @param[out] ret_word  the number, or NULL if the file is empty and the file system has no room for
+ *                       it. Release it with file_unmap_word().
+ * @return 0, or a negative errno, in which case the file may keep an old number
+ */
+int file_map_word(const char *path, _Atomic uint64_t **ret_word);
+
+/** Release the mapping unless *word is NULL, and set it to NULL. The number stays in the file. */
+void file_unmap_word(_Atomic uint64_t **word);
 
 #endif

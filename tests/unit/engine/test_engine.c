@@ -89,7 +89,7 @@ TEST(engine_latencies_are_in_the_block, following)
 	follow(2);
 	l = qd_block_latencies(w.write.bytes);
 	assert_int_equal(l.read_us, 300);
-	assert_int_equal(l.write_us, 400);
+	assert_int_equal(l.last_us, 400);
 	assert_int_equal(l.average_us, 400);
 	assert_int_equal(l.last_us, 400);
 }
