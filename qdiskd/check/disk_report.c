@@ -9,7 +9,6 @@
 #define TOKEN_STEP_MS		   500u
 #define TOKEN_MAX_MS		   30000u /* no service would want to wait longer for a dead node */
 #define RECOMMENDED_PATH_TIMEOUT_S 5u /* the path timeout that multipath's maintainers recommend */
-#define PATH_TIMEOUT_DEFAULT_MS	   150000u /* the default of path_timeout */
 
 struct evaluation {
 	const struct disk_report_inputs *f;
@@ -32,7 +31,7 @@ void disk_report_defaults(uint32_t token_ms, struct qd_params *ret_params)
 	*ret_params = (struct qd_params){
 		.token_ms = token_ms,
 		.timings = resolve_timings(&nothing, token_ms, qd_default_consensus_ms(token_ms)),
-		.path_timeout_ms = PATH_TIMEOUT_DEFAULT_MS,
+		.path_timeout_ms = UINT64_MAX, /* "never", the default without cluster.conf */
 	};
 }
 

@@ -104,7 +104,7 @@ struct qd_timings timings_from_settings(const struct timing_settings *s, uint32_
 					uint32_t consensus_ms);
 
 /** Return the configured path_timeout or its default, in milliseconds, or QD_NEVER. */
-uint32_t path_timeout_from_settings(const struct timing_settings *s);
+uint32_t path_timeout_from_settings(const struct qd_config *c, const struct timing_settings *s);
 
 /**
  * Run all steps of the validation. Overwrites the parameters and the findings.

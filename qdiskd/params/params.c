@@ -298,8 +298,8 @@ static void check_device_times(struct resolver *l)
 
 /* ---- Timeouts for failure detection ---- */
 
-/* The default path_timeout. It covers a path failover with the longest finite default timeout
- * (iSCSI's replacement_timeout, 120 seconds), plus one SCSI command timeout (30 seconds). */
+/* The default path_timeout with cluster.conf. It covers a path failover with the longest finite default
+ * timeout (iSCSI's replacement_timeout, 120 seconds), plus one SCSI command timeout (30 seconds). */
 #define PATH_TIMEOUT_DEFAULT_MS 150000u
 
 uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *t, uint32_t interval_ms)
@@ -348,15 +348,19 @@ static void check_fast_failover(struct resolver *l)
 				  p->eviction_timeout_ms, p->token_ms + p->consensus_ms);
 }
 
-uint32_t path_timeout_from_settings(const struct timing_settings *s)
+/* CMAN's users expect that a node without the disk is fenced. Other clusters are better off without a
+ * limit, because the node's services may not need that storage, and Pacemaker monitors those that do. */
+uint32_t path_timeout_from_settings(const struct qd_config *c, const struct timing_settings *s)
 {
+	if (c->corosync_conf_only)
+		return or_default(s->path_timeout_ms, QD_NEVER);
 	return or_default(s->path_timeout_ms,
 			  timings_are_explicit(s) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
 }
 
 static uint64_t path_timeout_ms(struct resolver *l)
 {
-	uint32_t ms = path_timeout_from_settings(&l->settings);
+	uint32_t ms = path_timeout_from_settings(l->config, &l->settings);
 
 	if (ms && ms < l->params->token_ms)
 		finding_attribute_error(

@@ -67,7 +67,7 @@ static void candidate_set_token(const struct resolver *l, struct proposal *c, ui
 static void candidate_complete(const struct resolver *l, struct proposal *c)
 {
 	const struct qd_timings t = candidate_timings(l, c);
-	const uint32_t path_ms = path_timeout_from_settings(&c->settings);
+	const uint32_t path_ms = path_timeout_from_settings(l->config, &c->settings);
 
 	c->device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&t);
 	c->sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&t);

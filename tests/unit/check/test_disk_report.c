@@ -119,6 +119,8 @@ TEST(disk_report_explains_the_effect_of_path_timeouts, good_disk)
 	      "a sole survivor loses quorum after 40 s");
 	has(found("path-wait")->remedy, "replacement_timeout = 5' in /etc/iscsi/iscsid.conf");
 	f.paths.iscsi_replace_s = 140;
+	finds("path-wait", QD_SEV_WARNING, "up to 150 s");
+	p.path_timeout_ms = 150000;
 	finds("path-wait", QD_SEV_ERROR, "the node is evicted after path_timeout");
 	f.paths.iscsi_replace_s = 5; /* the recommended value, so there is no remedy */
 	finds("path-wait", QD_SEV_INFO, "up to 15 s");

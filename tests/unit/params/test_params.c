@@ -166,6 +166,19 @@ CASE(explicit_timings_select_the_eviction_and_path_timeouts_of_cman, three, expl
      assert_false(params.waits_for_corosync), config.path_timeout_ms = 30000, assert_accepted(),
      is(params.path_timeout_ms, 30000))
 
+TEST(path_timeout_defaults_to_never_without_cluster_conf, three)
+{
+	config.corosync_conf_only = true;
+	assert_accepted();
+	assert_true(params.path_timeout_ms == UINT64_MAX);
+	explicit_timings();
+	assert_accepted();
+	assert_true(params.path_timeout_ms == UINT64_MAX);
+	config.path_timeout_ms = 0;
+	assert_accepted();
+	assert_int_equal(params.path_timeout_ms, 0);
+}
+
 /* The file sets no timings. These stay in effect because a CMAN node is running. */
 TEST(eviction_timeout_is_at_least_the_token_with_frozen_timings, three)
 {
