@@ -25,6 +25,8 @@ static void failure_log(const struct daemon *d, bool write, int result, uint32_t
 {
 	const char *what = write ? "write" : "read";
 
+	if (d->disk.absent)
+		return; /* startup has logged that */
 	if (result == -ENODATA && bytes)
 		log_line(LOG_ERR,
 			 "quorum disk %s: %s failed after %u bytes because the disk has "
@@ -98,7 +100,7 @@ void disk_io_read(void *ctx, uint32_t slot_count)
 
 	if (d->reopen.found.found && disk_reopen_apply(d))
 		d->io.reads_health = d->io.writes_health = (struct io_health){ 0 };
-	rc = aio_read_slots(d->aio, slot_count);
+	rc = d->disk.absent ? -DEVICE_NOT_OPENED : aio_read_slots(d->aio, slot_count);
 	if (rc == 0)
 		return;
 	d->io.read_failed = true;
@@ -111,9 +113,14 @@ void disk_io_write(void *ctx, uint32_t slot, const void *bytes, size_t size, boo
 	struct daemon *d = ctx;
 	uint64_t offset = (uint64_t)slot * d->engine.slot_size;
 	enum aio_durability how = durable ? AIO_DURABLE : AIO_CACHED;
-	int rc = slot == d->params.node_id ? aio_write_block(d->aio, offset, bytes, size, how)
-					   : aio_evict(d->aio, offset, bytes, size, how);
+	int rc;
 
+	if (d->disk.absent)
+		rc = -DEVICE_NOT_OPENED;
+	else if (slot == d->params.node_id)
+		rc = aio_write_block(d->aio, offset, bytes, size, how);
+	else
+		rc = aio_evict(d->aio, offset, bytes, size, how);
 	if (rc == 0)
 		return;
 	d->io.write_failed |= qd_bit(slot);

@@ -166,6 +166,8 @@ void disk_reopen_tick(struct daemon *d)
 	struct disk_reopen *l = &d->reopen;
 	uint64_t pause_ms = now_ms - (l->requested_ms ? l->requested_ms : d->start_ms);
 
+	if (d->disk.absent)
+		return; /* only a new daemon can make the checks that must precede the first use */
 	follow_label(d, now_ms);
 	if (l->old_pid && waitpid(l->old_pid, NULL, WNOHANG) != 0)
 		l->old_pid = 0;

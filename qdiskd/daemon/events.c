@@ -378,7 +378,9 @@ static void report_disk_errors(struct daemon *d, uint64_t now_ms)
 		e->errors_reported = true;
 		events_report(
 			d, LOG_NOTICE, "disk-errors", d->params.node_id,
-			"requests to the quorum disk keep returning errors; see the kernel log",
+			d->disk.absent
+				? "the quorum disk is unavailable, because qdiskd was started without it"
+				: "requests to the quorum disk keep returning errors; see the kernel log",
 			detail);
 	}
 }

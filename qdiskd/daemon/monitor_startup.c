@@ -9,6 +9,9 @@
  * problem appears in the log and the status, and checks run once a minute until it is fixed.
  *
  * Each check also runs qdisk-check-paths, which reports failed paths to the quorum disk.
+ *
+ * A daemon that was started without the disk checks every 5 seconds instead, and each result counts at
+ * once. restart_pending.c restarts that daemon after a check has passed.
  */
 #include "monitor_startup.h"
 
@@ -31,6 +34,7 @@
 #define EVERY_MS	  300000u
 #define CONFIRM_MS	  20000u
 #define FAILING_PERIOD_MS 60000u
+#define WITHOUT_DISK_MS	  5000u
 #define DISK_HEALTHY_MS	  5000u
 
 /* Extract the last line of the output, which has the reason, without the prefix "qdiskd: ". */
@@ -57,14 +61,19 @@ static void would_start(struct daemon *d, const char *duplicate_warning)
 	(void)snprintf(n->duplicate_warning, sizeof(n->duplicate_warning), "%s", duplicate_warning);
 }
 
+static void problem_set(struct daemon *d, const char *reason)
+{
+	(void)snprintf(d->snapshot.startup_problem, QD_FINDING_LEN, "%.*s", QD_FINDING_LEN - 1,
+		       reason);
+}
+
 static void would_be_refused(struct daemon *d, const char *reason, uint64_t now_ms)
 {
 	struct startup_monitor *n = &d->startup_monitor;
 
 	n->due_ms = now_ms + (n->failed ? FAILING_PERIOD_MS : CONFIRM_MS);
 	if (n->failed)
-		(void)snprintf(d->snapshot.startup_problem, QD_FINDING_LEN, "%.*s",
-			       QD_FINDING_LEN - 1, reason);
+		problem_set(d, reason);
 	n->failed = true;
 }
 
@@ -163,11 +172,51 @@ static bool may_check(const struct daemon *d, bool config_changing, uint64_t now
 	       now_ms - d->engine.state.liveness.last_write_ms < DISK_HEALTHY_MS;
 }
 
+/* ---- Without the disk ---- */
+
+static void on_disk_search_done(void *arg, const struct runner_result *r)
+{
+	struct daemon *d = arg;
+	struct startup_monitor *n = &d->startup_monitor;
+	char line[RUNNER_TAIL];
+
+	last_line(r->output, line);
+	n->running = false;
+	n->due_ms = r->now_ms + WITHOUT_DISK_MS;
+	n->disk_is_back = dry_run_passed(r);
+	problem_set(d, n->disk_is_back ? ""
+		       : line[0]       ? line
+				       : "'qdiskd -n' failed without a message");
+}
+
+static void disk_search_tick(struct daemon *d, uint64_t now_ms)
+{
+	struct startup_monitor *n = &d->startup_monitor;
+	const bool is_file = d->config.device[0] && strncmp(d->config.device, "/dev/", 5) != 0;
+
+	if (n->due_ms == 0) {
+		problem_set(d, d->startup_message);
+		n->due_ms = now_ms + WITHOUT_DISK_MS;
+	}
+	if (n->running || now_ms < n->due_ms)
+		return;
+	n->due_ms = now_ms + WITHOUT_DISK_MS;
+
+	/* A process that is stuck on one block device must not end the search, because the disk may
+	 * return as another. A lock limits such processes to one per device, but files have no lock. */
+	if (!is_file || runner_reap_strays(&d->runner) == 0)
+		n->running = dry_run_start(d, /* env */ NULL, on_disk_search_done) >= 0;
+}
+
 void startup_monitor_tick(struct daemon *d, bool config_changing)
 {
 	struct startup_monitor *n = &d->startup_monitor;
 	const uint64_t now_ms = daemon_now_ms();
 
+	if (d->disk.absent) {
+		disk_search_tick(d, now_ms);
+		return;
+	}
 	if (n->due_ms == 0)
 		n->due_ms = now_ms + FIRST_AFTER_MS;
 	if (n->running || now_ms < n->due_ms || !may_check(d, config_changing, now_ms))

@@ -17,8 +17,9 @@ typedef void (*dry_run_done_fn)(struct daemon *d, bool starts, const char *outpu
 
 /** The periodic check. Its results are the members startup_problem and paths of the snapshot. */
 struct startup_monitor {
-	bool running;	 /* a check is running */
-	bool failed;	 /* the last check found that a start would fail */
+	bool running;	   /* a check is running */
+	bool failed;	   /* the last check found that a start would fail */
+	bool disk_is_back; /* the daemon was started without the disk, and the last check has passed */
 	uint64_t due_ms; /* when the next check is due; 0 until the first tick */
 	/* The last warning about other disks with the same label. */
 	char duplicate_warning[RUNNER_TAIL];

@@ -17,6 +17,10 @@ struct quorum_disk {
 	struct discover_disk found;    /* result of the search at startup, before any write */
 	struct disk_identity identity; /* identity of the disk that an earlier start recorded */
 	bool duplicate_label;	       /* other disks have the same label */
+	bool may_be_absent; /* the disk is unreachable, and this start does not require it */
+	/* The daemon was started without the disk, and never opens it. Only the label, the sizes in
+	 * `device` and `path` are then set. The path is the configured device or label. */
+	bool absent;
 	int hold_fd; /* exclusive open that keeps tools such as mkfs off the disk; -1 if none */
 };
 

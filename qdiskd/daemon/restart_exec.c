@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Replace this process with a new instance of the installed program, to complete a coordinated
- * restart. One environment variable passes the state that survives. The new configuration thus gets
- * an ordinary startup, with no leftover state and with full privileges, and the process ID stays
- * the same.
+ * restart or to use a quorum disk that was absent at startup. One environment variable passes the
+ * state that survives. The new configuration or disk thus gets an ordinary startup, with no leftover
+ * state and with full privileges, and the process ID stays the same.
  *
  * A service that keeps failing to start also retries in this way. See qdiskd(8), "EXIT STATUS".
  */
@@ -30,6 +30,7 @@
 
 /* Its format must stay compatible between versions. */
 #define VARIABLE    "QDISKD_RESTARTED"
+#define FOR_DISK    "disk" /* its value for restart.for_disk; otherwise it holds a ring ID */
 #define TRY_EVERY_S 5u
 #define RECENT_S    60 /* an older record of failed starts is ignored */
 
@@ -38,7 +39,8 @@ void restart_exec(struct daemon *d, const struct restart *next)
 	char text[64];
 
 	(void)snprintf(text, sizeof(text), "%u %" PRIu64, next->ring.node_id, next->ring.seq);
-	if (!next->coordinated || setenv(VARIABLE, text, 1) == 0)
+	if (!restart_has_happened(next) ||
+	    setenv(VARIABLE, next->for_disk ? FOR_DISK : text, 1) == 0)
 		process_exec(&d->process, d->log_started);
 	_exit(EXIT_DEVICE); /* the service manager will start a new daemon */
 }
@@ -53,6 +55,7 @@ void restart_load_state(struct daemon *d)
 
 	if (given && sscanf(given, "%u %" SCNu64, &ring.node_id, &ring.seq) == 2)
 		d->restarted = (struct restart){ .coordinated = true, .ring = ring };
+	d->restarted.for_disk = given && strcmp(given, FOR_DISK) == 0;
 	(void)unsetenv(VARIABLE);
 
 	/* Only the starts of the service form a series of failed starts. */
@@ -125,7 +128,7 @@ int restart_finish_startup(struct daemon *d, int rc)
 	if (rc == EXIT_OK || !process_is_service())
 		return rc;
 	failure_record(d, now_s);
-	if (!since_s && !d->restarted.coordinated)
+	if (!since_s && !restart_has_happened(&d->restarted))
 		return rc; /* report the first failure to the caller of systemctl */
 	(void)snprintf(text, sizeof(text), "READY=1\nSTATUS=cannot start yet: %s",
 		       d->startup_message);

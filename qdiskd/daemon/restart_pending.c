@@ -8,6 +8,9 @@
  * requested the same restart and their own votes are a quorum; see protocol/coordinated_restart.c.
  * Finally it stops cleanly and starts with the new configuration. See qdisk-admin(7), "Coordinated
  * restart".
+ *
+ * A daemon that was started without the quorum disk restarts alone when the disk is back, so that the
+ * disk passes all checks of an ordinary startup. See qdiskd(8), "Starting without the disk".
  */
 #include "restart_pending.h"
 
@@ -75,6 +78,9 @@ void daemon_stop(struct daemon *d)
 
 static const char *restart_blocker(const struct daemon *d)
 {
+	if (d->disk.absent)
+		return "qdiskd was started without the quorum disk, so it cannot take part in a coordinated "
+		       "restart; it restarts by itself when the configured disk can be used";
 	if (!watchdog_stoppable(&d->watchdog.device))
 		return "qdiskd would have to restart, but the watchdog cannot be disarmed "
 		       "(nowayout); reboot this node to apply the change";
@@ -155,6 +161,45 @@ void pending_text(const struct daemon *d, char *text, size_t size)
 		    awaited ? " to load it too ('qdisk-tool reload')" : "");
 }
 
+/* Return true if a daemon without the disk would lose quorum or disturb a fencing by restarting. */
+static bool restart_would_harm(const struct daemon *d)
+{
+	const struct qd_state *s = &d->engine.state;
+
+	if (!s->cs.connected || s->cs.stalled || s->cs.syncing || fence_agents_running(&d->fence))
+		return true;
+	for_each_node (id, d->params.nodes) {
+		if (s->peer[id - 1].fencing)
+			return true;
+	}
+	if (qd_coord_restart_votes_suffice(s))
+		return false;
+	return s->cs.quorate ||
+	       (s->vote.state != QD_VOTE_NONE && s->vote.state != QD_VOTE_WITHDRAWN);
+}
+
+/*
+ * Decide whether a daemon without the disk restarts now. The cluster must have been settled for as long
+ * as a new membership takes. The vote follows a fencing only after a moment, and a peer whose daemon has
+ * just stopped may be about to stop its corosync, too.
+ */
+static bool restart_for_disk_tick(struct daemon *d, uint64_t now_ms)
+{
+	struct pending *p = &d->pending;
+	const struct qd_state *s = &d->engine.state;
+	const qd_mask daemons = s->cs.daemons & s->cs.members;
+
+	if (daemons != p->daemons || p->phase != PENDING_NONE || restart_would_harm(d))
+		p->unsettled_ms = now_ms;
+	p->daemons = daemons;
+	if (!d->startup_monitor.disk_is_back || s->stop.wanted ||
+	    now_ms - p->unsettled_ms < (uint64_t)d->params.token_ms + d->params.consensus_ms)
+		return false;
+	log_line(LOG_NOTICE, "the quorum disk is back; restarting to use it");
+	*p = (struct pending){ .phase = PENDING_STOPPING, .setting = "use of the quorum disk" };
+	return true;
+}
+
 bool pending_tick(struct daemon *d)
 {
 	struct pending *p = &d->pending;
@@ -162,6 +207,8 @@ bool pending_tick(struct daemon *d)
 	const qd_mask awaited = pending_awaited(d);
 	char text[QD_FINDING_LEN];
 
+	if (d->disk.absent)
+		return restart_for_disk_tick(d, now_ms);
 	if (p->phase != PENDING_WAITING)
 		return false;
 
@@ -190,6 +237,11 @@ void pending_exec(struct daemon *d, bool idle)
 	const struct qd_status_ext *own = &d->engine.state.own.block.ext;
 	struct restart next = { .coordinated = true };
 
+	if (d->disk.absent) {
+		if (process_pause(0))
+			restart_exec(d, &(struct restart){ .for_disk = true });
+		return;
+	}
 	if (!idle || !qd_shutdown_recorded(&d->engine.state)) {
 		log_line(LOG_ERR,
 			 "quorum disk %s is not responding, so qdiskd is exiting instead of "

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Manage the coordinated restart that a reload has requested. reload.c drives these steps. */
+/*
+ * Manage the coordinated restart that a reload has requested, and the restart of a daemon that was
+ * started without the quorum disk. reload.c drives these steps.
+ */
 #ifndef QD_DAEMON_RESTART_PENDING_H
 #define QD_DAEMON_RESTART_PENDING_H
 
@@ -27,6 +30,10 @@ struct pending {
 	struct qd_restart_request request;
 	qd_mask awaited;    /* the nodes that the last log message named as not ready */
 	uint64_t logged_ms; /* when the wait was last logged; 0 if it has not been */
+	/* Without the disk: the nodes that ran qdiskd at the last tick, and when that set last changed
+	 * or a restart would last have done harm. */
+	qd_mask daemons;
+	uint64_t unsettled_ms;
 };
 
 /** Return the static name of a setting by which `next` may select another disk, or NULL if none. */

@@ -113,6 +113,13 @@ static struct disk_identity_name disk_name(const struct daemon *d)
 					    .uuid = d->config.uuid };
 }
 
+/* Return true if this start may go ahead without the disk, because fencing can decide instead. */
+static bool disk_is_optional(const struct daemon *d)
+{
+	return d->params.outage_mode && d->params.node_count == 2 && !d->options.dry_run &&
+	       !d->restarted.coordinated;
+}
+
 static int disk_search(struct daemon *d, struct discover_list *list)
 {
 	const struct disk_identity_name name = disk_name(d);
@@ -125,6 +132,8 @@ static int disk_search(struct daemon *d, struct discover_list *list)
 			"cannot read %s: %s; identifying the quorum disk by the configuration alone",
 			DISK_IDENTITY_FILE, rc == -EBADMSG ? "the file is corrupt" : strerror(-rc));
 	rc = disk_identity_find(&d->disk.identity, &name, list);
+	d->disk.may_be_absent =
+		disk_is_optional(d) && disk_identity_unreachable(rc, &d->disk.identity, list);
 	if (rc != 0) {
 		disk_identity_explain(rc, &d->disk.identity, &name, list, text, sizeof(text));
 		startup_log(d, "%s", text);
@@ -162,7 +171,10 @@ void startup_record_disk_identity(struct daemon *d)
 	if (memcmp(&now, &d->disk.identity, sizeof(now)) == 0)
 		return;
 	(void)mkdir(DISK_IDENTITY_DIR, 0755); /* it may exist; other errors make the write fail */
-	rc = disk_identity_write(DISK_IDENTITY_FILE, &now);
+	/* The record must survive a power failure. In a coordinated restart, however, no node has the
+	 * quorum disk vote, and a busy local disk must not prolong that. */
+	rc = disk_identity_write(DISK_IDENTITY_FILE,
+				 d->restarted.coordinated ? FILE_NO_SYNC : FILE_SYNC, &now);
 	if (rc != 0)
 		startup_log(d,
 			    "cannot write %s: %s; the next start may not be able to distinguish "
@@ -297,5 +309,22 @@ int startup_open_disk(struct daemon *d)
 		return rc;
 	d->disk.label = probe->label;
 	memcpy(d->disk.id, d->disk.found.wwid, sizeof(d->disk.id));
+	return disk_check(d);
+}
+
+int startup_without_disk(struct daemon *d, int failure)
+{
+	const struct disk_identity_name name = disk_name(d);
+	struct quorum_disk *disk = &d->disk;
+
+	if (!disk->may_be_absent || !disk_identity_label(&disk->identity, &name, &disk->label))
+		return failure;
+	disk->absent = true;
+	disk->hold_fd = -1;
+	disk->device = (struct qd_device){ .fd = -1,
+					   .sector_size = disk->label.sector_size,
+					   .slot_size = qd_slot_size(disk->label.sector_size) };
+	(void)snprintf(disk->path, sizeof(disk->path), "%s",
+		       name.label[0] ? name.label : name.device);
 	return disk_check(d);
 }

@@ -15,6 +15,15 @@ int startup_load_config(struct daemon *d);
 /** Find and open the quorum disk, and check that it suits this cluster. Fills in d->disk. */
 int startup_open_disk(struct daemon *d);
 
+/**
+ * Continue without the quorum disk after startup_open_disk() has failed, by filling in d->disk from
+ * what this node remembers. Only a node of a pair with outage_mode may do so, only if the disk is
+ * unreachable, and not in a coordinated restart.
+ *
+ * @param failure  the result of startup_open_disk(), which is returned if the disk is required
+ */
+int startup_without_disk(struct daemon *d, int failure);
+
 /** Record the quorum disk's identity in a local file for later starts. A failure is only logged. */
 void startup_record_disk_identity(struct daemon *d);
 

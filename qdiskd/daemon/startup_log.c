@@ -13,7 +13,7 @@
 /* After a restart in the background, stderr is /dev/null, so use the log. */
 void startup_emit(struct daemon *d, const char *text)
 {
-	if (!d->restarted.coordinated || d->options.foreground)
+	if (!restart_has_happened(&d->restarted) || d->options.foreground)
 		fprintf(stderr, "qdiskd: %s\n", text);
 	else if (daemon_log(d) == 0)
 		log_line(LOG_ERR, "%s", text);

@@ -21,6 +21,8 @@
 
 /** The errno value that stands for a label that has changed while the daemon runs. */
 #define DEVICE_LABEL_CHANGED EREMCHG
+/** The errno value that stands for any I/O of a daemon that was started without the disk. */
+#define DEVICE_NOT_OPENED EUNATCH
 
 /** Flags for device_open(). */
 enum {

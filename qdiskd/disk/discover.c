@@ -261,8 +261,9 @@ static int candidates_read(const struct discover_roots *roots, bool held, struct
 	return 0;
 }
 
-bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret_rdev,
-		  char ret_path[DISCOVER_PATH_MAX])
+/* Find the device with this identifier, among those that no other device holds. */
+static bool find_by_id(const struct discover_roots *roots, const char *id, bool map_only,
+		       dev_t *ret_rdev, char ret_path[DISCOVER_PATH_MAX])
 {
 	struct candidate *c = calloc(DISCOVER_CANDIDATES_MAX, sizeof(*c));
 	unsigned count = 0, more;
@@ -273,7 +274,7 @@ bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret
 	for (unsigned i = 0; i < count && !found; i++) {
 		char other[DISCOVER_ID_MAX];
 
-		if (!discover_mapped(roots, c[i].rdev))
+		if (map_only && !discover_mapped(roots, c[i].rdev))
 			continue;
 		discover_id(roots, c[i].rdev, other);
 		found = other[0] && strcmp(other, id) == 0;
@@ -284,6 +285,20 @@ bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret
 	}
 	free(c);
 	return found;
+}
+
+bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret_rdev,
+		  char ret_path[DISCOVER_PATH_MAX])
+{
+	return find_by_id(roots, id, /* map_only */ true, ret_rdev, ret_path);
+}
+
+bool discover_by_id(const struct discover_roots *roots, const char *id,
+		    char ret_path[DISCOVER_PATH_MAX])
+{
+	dev_t rdev;
+
+	return find_by_id(roots, id, /* map_only */ false, &rdev, ret_path);
 }
 
 /* ---- The scan ---- */

@@ -202,6 +202,10 @@ bool discover_mapped(const struct discover_roots *roots, dev_t rdev);
 bool discover_map(const struct discover_roots *roots, const char *id, dev_t *ret_rdev,
 		  char ret_path[DISCOVER_PATH_MAX]);
 
+/** Like discover_map(), but accept any device that a scan would probe. An empty `id` matches none. */
+bool discover_by_id(const struct discover_roots *roots, const char *id,
+		    char ret_path[DISCOVER_PATH_MAX]);
+
 /** All names of one device under /dev, including symbolic links, sorted. */
 struct discover_paths {
 	unsigned count;

@@ -19,6 +19,8 @@ const char *device_error(int error)
 		return "a symbolic link or a special file on a share";
 	case DEVICE_LABEL_CHANGED:
 		return "the disk label has changed, so writes are suspended";
+	case DEVICE_NOT_OPENED:
+		return "qdiskd was started without the disk";
 	case EREMOTEIO:
 		return "the storage rejected the request";
 	default:

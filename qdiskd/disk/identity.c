@@ -5,11 +5,10 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-
-#include "system/file.h"
 
 #define TEXT_MAX 2048u
 
@@ -42,6 +41,16 @@ static bool text_get(const char *text, char *ret_text, size_t size)
 	return n > 0 && (size_t)n < size;
 }
 
+/* Parse "SECTOR_SIZE CAPACITY NAME". The name may contain spaces, even at its start. */
+static bool label_get(const char *text, struct disk_identity *k)
+{
+	int at = 0;
+
+	if (sscanf(text, "%5" SCNu32 " %3" SCNu32 "%n", &k->sector_size, &k->capacity, &at) != 2)
+		return false;
+	return text[at] == ' ' && text_get(text + at + 1, k->label, sizeof(k->label));
+}
+
 /* Parse one "KEY VALUE" line. Blank lines and comments are accepted and ignored. */
 static bool line_get(char *line, struct disk_identity *k, unsigned *replaces)
 {
@@ -57,6 +66,8 @@ static bool line_get(char *line, struct disk_identity *k, unsigned *replaces)
 		return text_get(line, k->cluster, sizeof(k->cluster));
 	if (strcmp(key, "wwid") == 0)
 		return text_get(line, k->wwid, sizeof(k->wwid));
+	if (strcmp(key, "label") == 0)
+		return label_get(line, k);
 	if (strcmp(key, "uuid") == 0)
 		return uuid_get(line, k->identity);
 	if (strcmp(key, "replaces") == 0)
@@ -91,17 +102,16 @@ int disk_identity_read(const char *path, struct disk_identity *ret_known)
 	if (n < 0)
 		return rc;
 	text[n] = '\0';
-	if (strlen(text) == (size_t)n && text_parse(text, ret_known))
+	/* A last line without its newline has been cut short. */
+	if (n > 0 && text[n - 1] == '\n' && strlen(text) == (size_t)n &&
+	    text_parse(text, ret_known))
 		return 0;
 	*ret_known = (struct disk_identity){ .name = "" };
 	return -EBADMSG;
 }
 
-/*
- * The file is not synced, because the node has no quorum disk vote during a restart, and a busy
- * local disk must not prolong that. If a power failure leaves the file empty, no disk is remembered.
- */
-int disk_identity_write(const char *path, const struct disk_identity *k)
+/* The label comes last, so that a truncated file never permits a start without the disk. */
+int disk_identity_write(const char *path, enum file_sync sync, const struct disk_identity *k)
 {
 	char text[TEXT_MAX] = "# qdiskd uses this file to recognize this cluster's quorum disk.\n"
 			      "# See qdisk-storage(7).\n"
@@ -116,7 +126,10 @@ int disk_identity_write(const char *path, const struct disk_identity *k)
 	for (unsigned i = 0;
 	     i < QD_REPLACES_MAX && memcmp(k->replaces[i], qd_no_uuid, QD_UUID_LEN) != 0; i++)
 		uuid_put(text, "replaces", k->replaces[i]);
-	return file_replace(path, 0600, FILE_NO_SYNC, text, strlen(text));
+	if (k->label[0])
+		qd_text_add(text, sizeof(text), "label %u %u %s\n", k->sector_size, k->capacity,
+			    k->label);
+	return file_replace(path, 0600, sync, text, strlen(text));
 }
 
 static void name_text(const struct disk_identity_name *name, char *ret_text, size_t size)
@@ -148,16 +161,22 @@ static void configured_first(struct disk_identity *k, const char *configured)
 struct disk_identity disk_identity_from_disk(const struct discover_disk *disk,
 					     const struct disk_identity_name *name)
 {
+	const struct qd_label *label = &disk->probe.label;
 	struct disk_identity k;
 
 	memset(&k, 0, sizeof(k)); /* callers compare the whole structure */
 	name_text(name, k.name, sizeof(k.name));
 	(void)snprintf(k.cluster, sizeof(k.cluster), "%.*s", (int)sizeof(k.cluster) - 1,
 		       name->cluster);
-	qd_label_identity(&disk->probe.label, k.identity);
-	memcpy(k.replaces, disk->probe.label.replaces, sizeof(k.replaces));
+	qd_label_identity(label, k.identity);
+	memcpy(k.replaces, label->replaces, sizeof(k.replaces));
 	configured_first(&k, name->uuid);
 	(void)snprintf(k.wwid, sizeof(k.wwid), "%s", disk->wwid);
+	if (label->name[0] && !strchr(label->name, '\n')) { /* the name must fit into one line */
+		(void)snprintf(k.label, sizeof(k.label), "%s", label->name);
+		k.sector_size = label->sector_size;
+		k.capacity = label->capacity;
+	}
 	return k;
 }
 
@@ -354,6 +373,71 @@ void disk_identity_add_file(const char *label, struct discover_list *list)
 	(void)disk_identity_read(DISK_IDENTITY_FILE, &known); /* an error leaves the name empty */
 	if (strncmp(known.name, prefix, strlen(prefix)) == 0)
 		discover_add_file(known.name + strlen(prefix), label, list);
+}
+
+/* ---- Starting without the disk ---- */
+
+bool disk_identity_label(const struct disk_identity *known, const struct disk_identity_name *name,
+			 struct qd_label *ret_label)
+{
+	struct qd_label label = { .sector_size = known->sector_size,
+				  .has_ext = known->capacity != 0,
+				  .capacity = known->capacity };
+
+	/* An unnamed cluster must match too, which disk_identity_for() does not require. */
+	if (!disk_identity_for(known, name) || (known->cluster[0] && !name->cluster[0]))
+		return false;
+	memcpy(label.name, known->label, sizeof(label.name));
+	if (label.has_ext)
+		memcpy(label.uuid, known->identity, sizeof(label.uuid));
+	if (!label.name[0] || !qd_label_valid(&label))
+		return false;
+	*ret_label = label;
+	return true;
+}
+
+static bool probe_unreachable(const struct discover_probe *probe)
+{
+	switch (-probe->error) {
+	case ENOENT: /* also a file whose share is not mounted */
+	case ENXIO:
+	case ENODEV:
+	case ENOMEDIUM:
+	case ETIMEDOUT:
+	case EIO:
+	case ENOLINK:
+	case EREMOTEIO:
+	case ENODATA:
+	case ESTALE:
+		return true;
+	case ENOSPC: /* a device that has lost its storage may remain with the size 0 */
+		return probe->size == 0;
+	default:
+		return false;
+	}
+}
+
+bool disk_identity_unreachable(int error, const struct disk_identity *known,
+			       const struct discover_list *list)
+{
+	struct discover_probe probe;
+	char path[DISCOVER_PATH_MAX];
+
+	if (error != -ENODEV)
+		return error == 0 && probe_unreachable(&list->disk[0].probe);
+
+	/* No device has the label. If the remembered one can be read, it has lost its label. */
+	if (!discover_by_id(NULL, known->wwid, path))
+		return true;
+	if (discover_probe_label(path, &probe) != 0)
+		return false;
+	if (probe.error != 0)
+		return probe_unreachable(&probe);
+
+	/* The disk may also have returned just after the search. */
+	return probe.corruption == QD_CORRUPT_NONE &&
+	       probe.label.sector_size == probe.sector_size &&
+	       strcmp(probe.label.name, known->label) == 0;
 }
 
 /* ---- Messages ---- */

@@ -12,6 +12,7 @@
 
 #include "discover.h"
 #include "qd_config.h"
+#include "system/file.h"
 
 /** Directory of the identity file. */
 #define DISK_IDENTITY_DIR "/var/lib/qdisk"
@@ -33,6 +34,10 @@ struct disk_identity {
 	/* Identities of the earlier disks that this one replaces; unused entries are zero. */
 	uint8_t replaces[QD_REPLACES_MAX][QD_UUID_LEN];
 	char wwid[DISCOVER_ID_MAX]; /* from discover_id(); "" if unknown */
+	/* What a daemon must know about the label to run without the disk. */
+	char label[QD_LABEL_LEN]; /* the label's name; "" if these three members are unknown */
+	uint32_t sector_size;	  /* bytes */
+	uint32_t capacity;	  /* number of node slots; 0 for a label of CMAN's mkqdisk */
 };
 
 /**
@@ -42,8 +47,27 @@ struct disk_identity {
  */
 int disk_identity_read(const char *path, struct disk_identity *ret_known);
 
-/** Replace the identity file atomically, without fsync. Returns 0 or a negative errno. */
-int disk_identity_write(const char *path, const struct disk_identity *known);
+/** Replace the identity file atomically. Returns 0 or a negative errno. */
+int disk_identity_write(const char *path, enum file_sync sync, const struct disk_identity *known);
+
+/**
+ * Rebuild the label of the remembered disk, without its creation time and host. Performs no I/O.
+ *
+ * @return false if no disk is remembered for this name and cluster, or if the record does not describe
+ *         a valid label; the result is then not set
+ */
+bool disk_identity_label(const struct disk_identity *known, const struct disk_identity_name *name,
+			 struct qd_label *ret_label);
+
+/**
+ * Return true if a search has failed only because the remembered disk is absent, does not respond or
+ * returns I/O errors. Any other disk in its place, and a label that was erased or changed, give
+ * false. Blocks like discover_probe().
+ *
+ * @param error  the result of disk_identity_find(), which has filled in `list`
+ */
+bool disk_identity_unreachable(int error, const struct disk_identity *known,
+			       const struct discover_list *list);
 
 /** Build the record to remember for a disk that was selected under the configured `name`. */
 struct disk_identity disk_identity_from_disk(const struct discover_disk *disk,

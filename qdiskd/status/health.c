@@ -566,8 +566,10 @@ static void find_outage(struct problem_search *f)
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - f->s->outage.since_ms);
 	add_problem(f, WARNING,
-		    "restore the quorum disk; until then, avoid reboots, because qdiskd "
-		    "cannot start without it",
+		    f->s->node_count == 2
+			    ? "restore the quorum disk"
+			    : "restore the quorum disk; until then, avoid reboots, because qdiskd "
+			      "cannot start without it",
 		    "the quorum disk has been unavailable for %s; the cluster is in outage mode",
 		    since);
 }
@@ -580,10 +582,19 @@ static void find_disk_fails(struct problem_search *f)
 	if (!s->failing.error)
 		return;
 	qd_text_add_time(since, sizeof(since), f->now_ms - s->failing.since_ms);
-	add_problem(f, WARNING, remedy_for_disk(s).text,
-		    "quorum disk I/O has been failing on this node for %s: cannot %s %.80s: %s",
-		    since, s->failing.write ? "write" : "read", s->device,
-		    device_error(s->failing.error));
+	if (s->failing.error != DEVICE_NOT_OPENED)
+		add_problem(
+			f, WARNING, remedy_for_disk(s).text,
+			"quorum disk I/O has been failing on this node for %s: cannot %s %.80s: %s",
+			since, s->failing.write ? "write" : "read", s->device,
+			device_error(s->failing.error));
+	else
+		add_problem(
+			f, WARNING, remedy_for_disk(s).text,
+			"qdiskd was started without the quorum disk %s ago, and does not use it yet: %s",
+			since,
+			s->startup_problem[0] ? s->startup_problem
+					      : "the disk is back, but qdiskd must restart first");
 }
 
 static void find_disk_hangs(struct problem_search *f)
@@ -784,7 +795,8 @@ static void find_differences(struct problem_search *f)
 
 static void find_next_start(struct problem_search *f)
 {
-	if (f->s->startup_problem[0])
+	/* find_disk_fails() reports the problem of a daemon that was started without the disk. */
+	if (f->s->startup_problem[0] && f->s->failing.error != DEVICE_NOT_OPENED)
 		add_problem(f, WARNING, "fix this before you restart qdiskd or reboot this node",
 			    "qdiskd would not start again on this node: %s", f->s->startup_problem);
 }

@@ -146,6 +146,12 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s)
 
 struct remedy remedy_for_disk(const struct status_snapshot *s)
 {
+	if (s->failing.error == DEVICE_NOT_OPENED && s->startup_problem[0])
+		return remedy_of(
+			"restore the quorum disk until 'qdiskd -n' succeeds; qdiskd then restarts by itself to use it");
+	if (s->failing.error == DEVICE_NOT_OPENED)
+		return remedy_of(
+			"qdiskd restarts by itself as soon as that cannot cost quorum or disturb a fencing; if this node is quorate alone, bring the other node back");
 	if (s->failing.error == EBADE)
 		return remedy_of(
 			"find the holder with 'sg_persist --in --read-reservation %.100s'; "

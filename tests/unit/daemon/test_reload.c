@@ -341,6 +341,47 @@ CASE(pending_restart_is_canceled_when_the_file_is_reverted, running,
      d.pending.phase = PENDING_WAITING, d.pending.setting = "label or device",
      load(CONF("lun", "", ""), false), is(d.pending.phase, PENDING_NONE))
 
+/* ---- The restart of a daemon that was started without the disk ---- */
+
+/* The disk is back, and this node is alone, without quorum. */
+static void disk_is_back(void)
+{
+	running();
+	d.disk.absent = d.startup_monitor.disk_is_back = true;
+	d.engine.state.cs =
+		(struct qd_corosync){ .connected = true, .members = qd_bit(ME), .quorum = 3 };
+	d.engine.state.vote.state = QD_VOTE_WITHDRAWN;
+}
+
+/* Let token + consensus pass, and return whether the daemon then decides to restart. */
+static bool restarts(void)
+{
+	w.now += d.params.token_ms + d.params.consensus_ms;
+	return pending_tick(&d);
+}
+
+CASE(daemon_without_disk_restarts_only_after_a_passed_check, disk_is_back,
+     d.startup_monitor.disk_is_back = false, assert_false(restarts()),
+     d.startup_monitor.disk_is_back = true, assert_true(restarts()),
+     is(d.pending.phase, PENDING_STOPPING))
+
+CASE(daemon_without_disk_does_not_restart_while_quorum_needs_its_vote, disk_is_back,
+     d.engine.state.cs.quorate = true, assert_false(restarts()), d.engine.state.cs.members = 7,
+     assert_true(restarts()))
+
+CASE(daemon_without_disk_does_not_restart_during_or_just_after_fencing, disk_is_back,
+     d.engine.state.peer[ME % 3].fencing = true, assert_false(restarts()),
+     d.engine.state.peer[ME % 3].fencing = false, assert_false(pending_tick(&d)),
+     d.engine.state.vote.state = QD_VOTE_CAST, assert_false(restarts()))
+
+CASE(daemon_without_disk_postpones_its_restart_when_the_daemons_change, disk_is_back,
+     d.engine.state.cs.members = 7, d.pending.daemons = 7, d.engine.state.cs.daemons = qd_bit(ME),
+     assert_false(restarts()), assert_true(restarts()))
+
+CASE(stop_signal_cancels_the_restart_of_a_daemon_without_disk, disk_is_back,
+     assert_true(restarts()), daemon_stop(&d), assert_false(restarts()),
+     is(d.pending.phase, PENDING_NONE))
+
 /* ---- Nodes with different configurations report the values that differ ---- */
 
 TEST(differing_values_are_reported_for_the_local_node_and_the_peer)

@@ -30,6 +30,8 @@ static struct qd_label *find(const char *path, uint8_t uuid, const char *wwid)
 	*disk = (struct discover_disk){ .probe = { .label = { .created_s = 1,
 							      .host = "n1",
 							      .name = "alpha",
+							      .sector_size = 512,
+							      .capacity = uuid != 0 ? 64 : 0,
 							      .has_ext = uuid != 0,
 							      .uuid = { uuid } } } };
 	(void)snprintf(disk->path, sizeof(disk->path), "%s", path);
@@ -270,7 +272,7 @@ TEST(identity_file_round_trips_and_is_private, directory_make)
 	struct stat st;
 
 	known.replaces[0][3] = 0xab;
-	assert_int_equal(disk_identity_write(file, &known), 0);
+	assert_int_equal(disk_identity_write(file, FILE_SYNC, &known), 0);
 	assert_int_equal(disk_identity_read(file, &back), 0);
 	assert_memory_equal(&back, &known, sizeof(back));
 	assert_int_equal(stat(file, &st), 0);
@@ -288,6 +290,7 @@ TEST(identity_file_yields_no_disk_if_missing_or_damaged, directory_make)
 		"name label=alpha\nuuid\n",
 		"name label=alpha\nuuid 0700000000000000000000000000000g\n",
 		"uuid 07000000-0000-0000-0000-000000000000\n",
+		"name label=alpha\nuuid 07000000-0000-0000-0000-000000000000\nlabel 512 alpha\n",
 	};
 	struct disk_identity back;
 
@@ -301,6 +304,75 @@ TEST(identity_file_yields_no_disk_if_missing_or_damaged, directory_make)
 		assert_int_equal(fclose(f), 0);
 		assert_int_equal(disk_identity_read(file, &back), -EBADMSG);
 		assert_string_equal(back.name, "");
+	}
+}
+
+/* ---- Starting without the disk ---- */
+
+TEST(label_is_rebuilt_only_for_the_remembered_name_and_cluster, clear)
+{
+	struct disk_identity known = used(7, "0:lun");
+	struct disk_identity_name other = alpha;
+	struct qd_label label;
+
+	assert_true(disk_identity_label(&known, &alpha, &label));
+	assert_true(qd_label_same_disk(&label, find("/dev/sdb", 7, "0:lun")));
+	assert_string_equal(label.name, "alpha");
+	assert_int_equal(label.sector_size, 512);
+	assert_int_equal(qd_label_capacity(&label), 64);
+	other.label = "alpah";
+	assert_false(disk_identity_label(&known, &other, &label));
+	other = alpha;
+	other.cluster = "test";
+	assert_false(disk_identity_label(&known, &other, &label));
+	other.cluster = "";
+	assert_false(disk_identity_label(&known, &other, &label));
+	known.capacity = 65;
+	assert_false(disk_identity_label(&known, &alpha, &label));
+}
+
+TEST(rebuilt_label_of_cman_has_no_uuid, clear)
+{
+	const struct disk_identity known = used(0, "0:lun");
+	struct qd_label label;
+
+	assert_true(disk_identity_label(&known, &alpha, &label));
+	assert_memory_equal(label.uuid, qd_no_uuid, QD_UUID_LEN);
+	assert_int_equal(qd_label_capacity(&label), QD_NODE_MAX_CMAN);
+}
+
+TEST(truncated_identity_file_never_yields_a_label, directory_make)
+{
+	struct disk_identity known = used(7, "0:lun"), back;
+	struct qd_label label;
+	struct stat st;
+
+	assert_int_equal(disk_identity_write(file, FILE_NO_SYNC, &known), 0);
+	assert_int_equal(stat(file, &st), 0);
+	for (off_t size = st.st_size; size >= 0; size--) {
+		assert_int_equal(truncate(file, size), 0);
+		(void)disk_identity_read(file, &back);
+		assert_int_equal(disk_identity_label(&back, &alpha, &label), size == st.st_size);
+	}
+}
+
+TEST(only_a_missing_or_failing_disk_is_unreachable, clear)
+{
+	static const struct {
+		int search, probe;
+		bool unreachable;
+	} rows[] = {
+		{ -ENODEV, 0, true },	{ 0, -ENOENT, true },	 { 0, -ETIMEDOUT, true },
+		{ 0, -EIO, true },	{ 0, -ESTALE, true },	 { 0, 0, false },
+		{ 0, -ENOTBLK, false }, { 0, -EACCES, false },	 { -ESTALE, 0, false },
+		{ -EEXIST, 0, false },	{ -ENOTUNIQ, 0, false }, { -EMLINK, 0, false },
+	};
+	const struct disk_identity known = used(7, "");
+
+	for (unsigned i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		list.disk[0].probe.error = rows[i].probe;
+		assert_int_equal(disk_identity_unreachable(rows[i].search, &known, &list),
+				 rows[i].unreachable);
 	}
 }
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # start_without_disk.sh: check that a node that boots without its storage reports this without flooding the
 # log, keeps retrying, and starts as soon as the quorum disk appears. Also check what it reports about
-# an unsafe quorum disk file.
+# an unsafe quorum disk file, and that a pair with outage_mode runs without the disk until it is back.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
@@ -112,6 +112,70 @@ unsafe_permissions_of_a_file_are_reported() {
 	node_power_cut 2
 }
 
+# ---- A pair with outage_mode
+
+reports() { qdisk_status "$1" '.problems[].text' | grep -qF "$2"; }
+runs_without_disk() { reports "$1" "qdiskd was started without the quorum disk"; }
+
+# pair_boots_without_disk MODE: both nodes boot while their paths are broken in this way.
+pair_boots_without_disk() {
+	node_power_cut 1 2
+	lun_all "$1" rw
+	cluster_join 1 2
+	await 30 runs_without_disk 1
+	await 30 runs_without_disk 2
+	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
+	since=$(rig_now)
+}
+
+pair_uses_disk_when_it_returns() {
+	lun_all ok
+	await $((30 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	refute runs_without_disk 1
+	refute runs_without_disk 2
+	never_lost_quorum 1 2 "$since"
+	no_node_fenced "$since"
+}
+
+# The first label is kept, to serve later as that of another disk with the same name.
+pair_starts_with_disk() {
+	cp "$RIG_LUN" "$RIG_ST/other"
+	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
+	cluster_restore
+}
+
+pair_starts_while_disk_hangs() {
+	pair_boots_without_disk hang
+	log_contains 1 "starting without the quorum disk, until it is back: no device has the label 'rig'"
+	refute node_exec 1 "$RIG_BUILD/qdiskd" -n 2> /dev/null
+	pair_uses_disk_when_it_returns
+}
+
+# refused_on_node_2 TEXT: a new daemon must exit with this reason.
+refused_on_node_2() {
+	refute node_exec 2 timeout 30 "$RIG_BUILD/qdiskd" -f 2> "$RIG_ST/told"
+	grep -qF "$1" "$RIG_ST/told"
+	refute grep -q "starting without" "$RIG_ST/told"
+}
+
+pair_starts_while_disk_fails_and_refuses_other_disks() {
+	pair_boots_without_disk err
+	cp "$RIG_LUN" "$RIG_ST/original"
+	label_from "$RIG_ST/other"
+	lun_all ok
+	await 30 reports 1 "but this cluster's quorum disk has UUID"
+	qdiskd_stop 2
+	refused_on_node_2 "but this cluster's quorum disk has UUID"
+	label_from /dev/zero
+	refused_on_node_2 "no device has the label 'rig'"
+	lun_all err rw
+	label_from "$RIG_ST/original"
+	qdiskd_start 2
+	await 30 runs_without_disk 2
+	pair_uses_disk_when_it_returns
+}
+label_from() { dd if="$1" of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none; }
+
 cluster_start 2 label=rig
 scenario first_start_without_disk_exits_with_the_reason
 scenario later_starts_retry_in_one_process_and_log_once
@@ -123,5 +187,14 @@ if dd if=/dev/zero of="$RIG_ST/direct" count=1 oflag=direct status=none && ! gre
 	scenario unsafe_permissions_of_a_file_are_reported
 else
 	skip file_on_a_share "needs direct I/O on tmpfs, and a build without sanitizers"
+fi
+if [ -c /dev/fuse ]; then
+	rig_stop
+	cluster_start 2 label=rig lun=faulty votes=1 quorumd='outage_mode="1"'
+	scenario pair_starts_with_disk
+	scenario pair_starts_while_disk_hangs
+	scenario pair_starts_while_disk_fails_and_refuses_other_disks
+else
+	skip pair_without_disk "no /dev/fuse"
 fi
 tap_done
