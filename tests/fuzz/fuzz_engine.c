@@ -470,7 +470,7 @@ static void event_happens(struct fuzz *f)
 		if (w.fence_incarnation[1 + how % NODES])
 			qd_engine_fenced(&engine, 1 + how % NODES,
 					 w.fence_incarnation[1 + how % NODES],
-					 (enum qd_fence_result)(1 + how / 16 % 3));
+					 (enum qd_fence_result)(1 + how / 16 % 3), how & 8);
 		break;
 	case 13:
 		w.score = fuzz_u8(f) & 1;

@@ -20,7 +20,7 @@
 #define qd_engine_fenced stub_fenced
 static void stub_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill);
 static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-			enum qd_fence_result result);
+			enum qd_fence_result result, bool first_hand);
 #define qd_engine_maintenance stub_maintenance
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
 #define reload_reply stub_reload
@@ -53,9 +53,9 @@ static void stub_fence(struct qd_engine *engine, uint32_t node_id, bool poison_p
 }
 
 static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-			enum qd_fence_result result)
+			enum qd_fence_result result, bool first_hand)
 {
-	(void)engine, (void)result;
+	(void)engine, (void)result, (void)first_hand;
 	MUST(incarnation == d.engine.state.peer[node_id - 1].block.incarnation);
 	begun(node_id);
 }

@@ -155,45 +155,6 @@ TEST(liveness_ack_for_the_previous_daemon_is_ignored, three)
 	assert_int_equal(node[1].liveness_acked_ms, 0);
 }
 
-TEST(promises_are_dated_by_the_oldest_message_that_they_answer, three)
-{
-	const struct qd_liveness_msg promise = { .disk_failed = true,
-						 .promise = true,
-						 .acked = qd_bit(1) };
-	struct qd_corosync cs = { .members = 7 };
-
-	broadcast(1, &disk_failed, NOW);
-	broadcast(3, &promise, NOW + 10);
-	broadcast(1, &disk_failed, NOW + 20);
-	broadcast(2, &promise, NOW + 30);
-	liveness_msg_export(&node[1], NOW, &cs);
-	assert_int_equal(cs.promised_by, 6);
-	assert_int_equal(cs.promised_ms, NOW);
-	broadcast(3, &disk_failed, NOW + 40);
-	liveness_msg_export(&node[1], NOW, &cs);
-	assert_int_equal(cs.promised_by, 2);
-}
-
-/* Send a promise from node 2 to the nodes in `acked`. Return the claims that node 1 then knows. */
-static qd_mask claims_after_promise(bool claims_pair, qd_mask acked)
-{
-	const struct qd_liveness_msg promise = {
-		.disk_failed = true, .promise = true, .claims_pair = claims_pair, .acked = acked
-	};
-	struct qd_corosync cs = { .members = 7, .pair_claimed_by = 7 };
-
-	broadcast(1, &disk_failed, NOW);
-	broadcast(2, &promise, NOW + 10);
-	liveness_msg_export(&node[1], NOW, &cs);
-	return cs.pair_claimed_by;
-}
-
-CASE(pair_claim_is_reported_with_its_promise, three, is(claims_after_promise(true, 1), 2))
-CASE(pair_claim_is_cleared_by_a_later_promise_without_it, three, claims_after_promise(true, 1),
-     is(claims_after_promise(false, 1), 0))
-CASE(pair_claim_is_ignored_if_the_promise_is_for_another_node, three,
-     is(claims_after_promise(true, 4), 0))
-
 /* ---- Wire format ---- */
 
 TEST(liveness_msg_fits_in_a_cluster_of_64_nodes, three)

@@ -33,9 +33,9 @@ void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pil
 }
 
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-		      enum qd_fence_result result)
+		      enum qd_fence_result result, bool first_hand)
 {
-	(void)engine, (void)node_id, (void)result;
+	(void)engine, (void)node_id, (void)result, (void)first_hand;
 	credited = incarnation;
 }
 

@@ -360,7 +360,7 @@ void storm(void)
 	w.now += INTERVAL;
 	qd_engine_tick(&engine, 0);
 	qd_engine_alarm(&engine);
-	qd_engine_fenced(&engine, 3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	qd_engine_fenced(&engine, 3, PEER_INCARNATION(3), QD_FENCE_SUCCESS, true);
 	qd_engine_reconfig(&engine, &engine.state.params);
 	qd_engine_stop(&engine);
 }

@@ -109,7 +109,7 @@ const struct row status_ext_rows[] = {
 	{ 112 + 72, "00000011" },	   /* voting, armed */
 	{ 112 + 76, "00001388" },	   /* watchdog 5000 ms */
 	{ 112 + 80, "0000012c" },	   /* read 300 us */
-	{ 112 + 84, "00000190" },	   /* write 400 us */
+	{ 112 + 84, "00000190" },	   /* releases the incarnation with the tag 400 */
 	{ 112 + 88, "00000004" },	   /* last fence: node 4 */
 	{ 112 + 92, "00000002" },	   /* failed */
 	{ 112 + 96, "000000006b01f700" },  /* when */
@@ -168,7 +168,6 @@ const struct qd_latencies some_latencies = {
 	.average_us = 1000500,
 	.last_us = 123456,
 	.read_us = 300,
-	.write_us = 400,
 };
 
 struct qd_block make_block(bool ext)
@@ -204,6 +203,7 @@ struct qd_block make_block(bool ext)
 	b.ext.successor = 3;
 	b.ext.notices = 0xb8b7b6b5b4b3b2b1u;
 	b.ext.watchdog_ms = 5000;
+	b.ext.releases = 400;
 	b.ext.vote_lifetime_ms = 15000;
 	b.ext.fence_victim = 4;
 	b.ext.fence_result = QD_FENCE_FAILED;
@@ -265,6 +265,7 @@ void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *
 	assert_int_equal(a->successor, b->successor);
 	assert_true(a->notices == b->notices);
 	assert_int_equal(a->watchdog_ms, b->watchdog_ms);
+	assert_int_equal(a->releases, b->releases);
 	assert_int_equal(a->fence_victim, b->fence_victim);
 	assert_int_equal(a->fence_result, b->fence_result);
 	assert_true(a->fence_wall_s == b->fence_wall_s);

@@ -57,8 +57,8 @@ CASE(unseen_peer_is_awaited_only_on_a_fresh_disk, missing, *peer = (struct qd_pe
 CASE(stopped_peer_is_not_awaited, shut_down, AWAITED(false))
 CASE(stopped_peer_is_awaited_if_it_left_a_voting_mark, shut_down,
      peer->block.ext.flags = QD_EXT_VOTING, AWAITED(true))
-CASE(stopped_peer_is_awaited_if_it_holds_an_outage_promise, shut_down,
-     s.outage.promised_to = qd_bit(2), AWAITED(true))
+CASE(stopped_peer_is_awaited_if_it_may_be_in_outage_mode, shut_down, s.guard.cs = s.cs,
+     s.guard.peer[1].flags = QD_EXT_OUTAGE_MODE, s.guard.peer[1].nodes = 7, AWAITED(true))
 
 /* ---- Fencing by another node ---- */
 

@@ -169,8 +169,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		LONGEST(s->heuristic[i].program);
 		s->heuristic[i].up = false;
 	}
-	s->master_wins = s->failing.write = s->outage.active = s->outage.possible =
-		s->outage.pair_winner = false;
+	s->master_wins = s->failing.write = s->outage.active = s->outage.possible = false;
 	s->maintenance_s = 0;
 	s->fences = s->fences_by_disk = s->pacemaker.action_off = true;
 	s->pacemaker.state = SURVEY_RUNNING;

@@ -220,17 +220,12 @@ TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 	two_nodes();
 	snapshot.master = 0;
 	snapshot.corosync.disk_failed = 3;
-	snapshot.outage = (struct status_outage){ .active = true,
-						  .pair_winner = true,
-						  .since_ms = NOW_MS - 20000 };
+	snapshot.outage = (struct status_outage){ .active = true, .since_ms = NOW_MS - 20000 };
 	assert_shows("would survive the next failure");
 	assert_shows("has been unavailable for 20.0 s; the cluster is in outage mode");
 	assert_shows("network           n1 keeps quorum with 2 of 3 votes, n2 loses it");
 	assert_shows(
 		"n1                n2 keeps quorum with 2 of 3 votes, after a pause for fencing");
-	snapshot.outage.pair_winner = false;
-	assert_shows(
-		"n2                n1 keeps quorum with 2 of 3 votes, after a pause for fencing");
 	snapshot.node[0].votes = 2;
 	snapshot.corosync.quorum = 1; /* either node now has quorum by itself */
 	assert_shows("n1                n2 keeps quorum with 1 of 3 votes\n");

@@ -121,7 +121,7 @@ TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
 	cluster->nodes.standby = N1;
 	snapshot.master = 0;
 	snapshot.corosync.disk_failed = N1 | N2;
-	snapshot.outage = (struct status_outage){ .active = true, .pair_winner = true };
+	snapshot.outage = (struct status_outage){ .active = true };
 	expect(FAILS, "master disk ");
 }
 
