@@ -23,6 +23,7 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
 	c->min_score = c->reboot = c->allow_kill = QD_UNSET;
 	c->fast_failover = conf->fast_failover;
+	c->fence_delay_ms = QD_UNSET;
 	c->tko_up = c->upgrade_wait = c->master_wait = QD_UNSET;
 	c->interval_ms = conf->slow ? 500 : QD_UNSET;
 	c->tko = conf->slow ? 20 : QD_UNSET;

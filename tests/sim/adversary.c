@@ -4,7 +4,8 @@
  * The real rules run first. The adversary then falsifies their actions before the guard sees them.
  * It casts and withdraws the vote at random, asks for grants and claims survivor leases whatever the
  * election says, skips heartbeats, and ignores the rules' requests to self-fence or to kill
- * corosync. It leaves alone what qdisk-safety(7) lists as trusted: outage mode, the results of
+ * corosync. It also announces and renounces outage mode, releases its peer and fences at any time.
+ * It leaves alone what qdisk-safety(7) lists as trusted: the results of
  * fencing, and the watchdog. The checker reports only no-split-brain in such a run. */
 #include "sim.h"
 
@@ -29,10 +30,22 @@ static void behavior_draw(struct sim_node *n)
 	n->adversary.claims_lease = chance(n, 100);
 	n->adversary.ignores_sanctions = chance(n, 800);
 	n->adversary.skips_writes = chance(n, 30);
+	n->adversary.fences = w->setup.outage_mode && chance(n, 150);
+	n->adversary.falsifies_outage_mode = w->setup.outage_mode && chance(n, 200);
+}
+
+static void outage_mode_falsify(struct sim_node *n, struct qd_block *b)
+{
+	if (chance(n, 300))
+		b->ext.flags ^= QD_EXT_OUTAGE_MODE;
+	if (chance(n, 300))
+		b->online ^= n->d.params.nodes & ~qd_bit(n->id);
 }
 
 static void block_falsify(struct sim_node *n, struct qd_block *b)
 {
+	if (n->adversary.falsifies_outage_mode)
+		outage_mode_falsify(n, b);
 	if (n->adversary.claims_lease)
 		b->ext.flags |= QD_EXT_SURVIVOR_LEASE;
 	if (n->adversary.voting == SIM_VOTES_HONESTLY)
@@ -92,6 +105,19 @@ static void vote_invent(struct sim_node *n, const struct qd_state *s, const stru
 	out->count++;
 }
 
+/* Fence any peer, whether or not it is a member, and with or without the disk. */
+static void fencing_invent(struct sim_node *n, const struct qd_state *s, struct qd_actions *out)
+{
+	const uint32_t id = (uint32_t)sim_random(n->world, 1, sim_regular_count(n->world));
+
+	if (id == n->id || !qd_has(s->params.nodes, id) || n->fencing[id].in_progress ||
+	    !chance(n, 50))
+		return;
+	out->action[out->count++] = (struct qd_action){
+		.type = QD_ACT_FENCE, .node = id, .incarnation = s->peer[id - 1].block.incarnation
+	};
+}
+
 void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in,
 			struct qd_actions *out)
 {
@@ -111,9 +137,7 @@ void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in
 	out->count = kept;
 	if (!s->finished)
 		vote_invent(n, s, in, out);
-
-	/* A node that takes itself for the master claims to be the winner of a pair in an outage. */
-	if (n->adversary.voting == SIM_ALWAYS_CASTS && s->params.outage_mode)
-		s->master = n->id;
+	if (!s->finished && in->tick && n->adversary.fences)
+		fencing_invent(n, s, out);
 	qd_step_enforce(s, in, out);
 }

@@ -185,11 +185,12 @@ static uint64_t heartbeat_found(const struct sim_world *w, const struct sim_node
 								  : w->storage.completed[id];
 }
 
-/* In outage mode, `by` cannot see the heartbeats of a node in another partition. */
+/* Without the disk, `by` cannot see the heartbeats of a node in another partition. */
 static bool wins_without_disk(const struct sim_node *by, const struct sim_node *victim)
 {
-	return sim_in_outage_mode(by) && by->cs_thread.liveness.disk_failed &&
-	       !qd_has(by->co.members, victim->id);
+	const struct qd_state *s = &by->d.engine.state;
+
+	return qd_runs_without_disk(s) && !qd_has(by->co.members & s->cs.members, victim->id);
 }
 
 /* no-eviction-of-silent-member: without fast_failover, `by` leaves a silent node to corosync. The
@@ -228,8 +229,7 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	if (!by && sim_in_outage_mode(victim) && victim->cs_thread.liveness.disk_failed &&
 	    sim_awake(victim) && w->now - victim->run_state_changed_at > least &&
 	    !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
-		sim_fail(w, "quorum-during-outage", victim->id,
-			 "has everybody's promise, and is reset");
+		sim_fail(w, "quorum-during-outage", victim->id, "is in outage mode, and is reset");
 	if (exempt(w, by, victim) || already_declared_dead(w, victim))
 		return;
 
@@ -297,7 +297,7 @@ void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n)
 	if (w->setup.without & SIM_WITHOUT_RULES || n->is_cman || n->d.engine.ended ||
 	    !n->completed_start || n->cs_thread.hung || !n->cs_thread.cs.connected ||
 	    n->id == w->check.exempt || since < limit || w->now < n->leased_until + limit ||
-	    w->now < n->promised_until + limit || w->now < n->count.since + 2 * sim_cycles(w, 1))
+	    w->now < n->outage_cast_until + limit || w->now < n->count.since + 2 * sim_cycles(w, 1))
 		return;
 	/* During a sync phase, the quorum may have risen since the view was reported. */
 	if (n->co.syncing && n->co.reported_by_nodes)

@@ -42,9 +42,11 @@ void sim_check_vote(struct sim_world *w, struct sim_node *n, struct qd_ring_id r
 	const struct qd_block *block = &s->peer[(s->master ? s->master : n->id) - 1].block;
 	uint32_t masters = s->role == QD_STATE_MASTER;
 
-	if (cast && s->vote.reason == QD_REASON_OUTAGE) {
+	if (cast &&
+	    (s->vote.reason == QD_REASON_OUTAGE || s->vote.reason == QD_REASON_UNCONTESTED ||
+	     (w->setup.adversary && sim_has_outage_grant(n)))) {
 		w->stats.outage_mode_entries += !n->cast_in_outage_mode;
-		n->promised_until = w->now + 2000u * (uint64_t)s->params.timings.interval_ms;
+		n->outage_cast_until = w->now + 2000u * (uint64_t)s->params.timings.interval_ms;
 		return;
 	}
 	if (!cast || n->is_cman || n->id == w->check.exempt || w->setup.without & SIM_WITHOUT_RULES)
@@ -86,14 +88,14 @@ void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n)
 }
 
 /* quorum-during-outage: a node in outage mode must be quorate if its membership works and has a
- * majority of the nodes, or if the node is the designated winner of a pair. This does not apply
+ * majority of the nodes, or if the node has stopped its only peer. This does not apply
  * shortly after corosync has started, or after a task has changed the configuration. */
 void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
 	bool should = sim_in_outage_mode(n) && n->co.up && !n->co.reported_quorate &&
 		      !s->stop.wanted && !w->conf.changed &&
-		      (s->outage.pair_winner ||
+		      (s->guard.outage.stopped ||
 		       2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular_count(w)) &&
 		      !n->co.syncing && sim_totem_flows(w, n) &&
 		      sim_local(n, w->now) / 1000 >
@@ -104,8 +106,7 @@ void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 		should = false;
 	n->inquorate_ticks = should ? n->inquorate_ticks + 1 : 0;
 	if (n->inquorate_ticks > s->params.timings.tko / 2)
-		sim_fail(w, "quorum-during-outage", n->id,
-			 "has everybody's promise, and is not quorate");
+		sim_fail(w, "quorum-during-outage", n->id, "is in outage mode, and is not quorate");
 }
 
 /* survivor-quorum: on a healthy disk, the winner of a partition answers within a few cycles of I/O, unless it

@@ -333,6 +333,21 @@ static bool unlisted_node_runs(const struct daemon *d)
 	return false;
 }
 
+/* Like startup_without_disk(), start a node of a pair whose usual disk does not answer. */
+static bool start_without_disk(struct daemon *d)
+{
+	const struct sim_node *n = sim_self;
+
+	if (!d->params.outage_mode || d->params.node_count != 2 || d->restarted.coordinated)
+		return false;
+	if (n->world->now >= n->hang_until ||
+	    strcmp(n->remembered_label.name, d->config.label) != 0)
+		return false;
+	d->disk.label = n->remembered_label;
+	d->disk.absent = true;
+	return true;
+}
+
 /* Start with the current configuration, or only check whether a start would succeed (-n). Returns
  * an exit code, and leaves the error message in `d`. */
 static int start(struct daemon *d, bool check_only)
@@ -344,6 +359,8 @@ static int start(struct daemon *d, bool check_only)
 	d->cs_config = sim_self->cs_config;
 	config_copy(&d->config, &sim_self->file);
 	rc = daemon_params(d, &d->config, &d->params) ? EXIT_CONFIG : disk_find(d);
+	if (!check_only && rc == EXIT_DEVICE && start_without_disk(d))
+		return EXIT_OK;
 	if (check_only && rc == EXIT_OK)
 		rc = startup_prepare_migration(d);
 	if (!check_only && rc == EXIT_OK)
@@ -442,6 +459,7 @@ bool sim_main_begin(struct sim_node *n)
 	d->reload.reject_reason[0] = d->reload.restart_required[0] = '\0';
 	memset(&d->pending, 0, sizeof(d->pending));
 	memset(&d->restarted, 0, sizeof(d->restarted));
+	d->disk.absent = false;
 	d->options.foreground = true;
 	d->watchdog.device.fd = -1;
 	if (n->restart_state[0] && n->restart_power_gen == n->power_gen)
@@ -451,6 +469,7 @@ bool sim_main_begin(struct sim_node *n)
 	if (start(d, /* check_only */ false) == EXIT_OK) {
 		d->reload.next_params = d->params;
 		n->reload_expected = false;
+		n->remembered_label = d->disk.label;
 		uses_disk(n, d->disk.path[0] == '1');
 		return true;
 	}
@@ -475,6 +494,7 @@ static void restart(struct sim_node *n)
 void sim_main_tick(struct sim_node *n)
 {
 	sim_self = n;
+	n->d.startup_monitor.disk_is_back = n->d.disk.absent && disk_answers();
 	reload_tick(&n->d);
 	/* A reload has reported "restart required". The administrator waits for a safe moment. */
 	if (n->d.reload.restart_required[0] && n->d.pending.phase == PENDING_NONE &&

@@ -42,6 +42,12 @@ static void slots_copy(struct sim_world *w, struct sim_node *n, uint64_t slots)
 	}
 }
 
+static bool io_fails(struct sim_world *w, const struct sim_node *n)
+{
+	return (n->d.disk.absent && !n->is_cman) ||
+	       (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille));
+}
+
 void sim_disk_read(struct sim_world *w, struct sim_node *n)
 {
 	if (n->read_in_flight)
@@ -88,9 +94,9 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 	const uint8_t *bytes = sim_disk_slot(w, n->disk, 0);
 	bool altered = sim_disk_read_is_altered(w, n);
 
-	if (n->hang_until == SIM_NEVER)
+	if (n->hang_until == SIM_NEVER && !n->d.disk.absent)
 		return;
-	if (w->now < n->hang_until) {
+	if (w->now < n->hang_until && !n->d.disk.absent) {
 		sim_push(w, n->hang_until + sim_random(w, 100, 5000), SIM_EV_READ, n->index, 0,
 			 n->daemon_gen);
 		return;
@@ -105,7 +111,7 @@ void sim_disk_read_end(struct sim_world *w, struct sim_node *n, const struct sim
 		return;
 	}
 	n->read_in_flight = false;
-	if (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille)) {
+	if (io_fails(w, n)) {
 		sim_trace_add(w, n->id, "its read fails", 0, 0, 0);
 		qd_engine_read_done(&n->d.engine, QD_IO_ERROR, NULL,
 				    (uint32_t)(w->now - n->read_start));
@@ -175,8 +181,7 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 	write->events = 1;
 	write->completed = write->cancelled = write->late = write->torn = false;
 	write->stuck = 0;
-	write->error = n->write_protected ||
-		       (n->error_per_mille && sim_rng_chance(&w->rng, n->error_per_mille));
+	write->error = n->write_protected || io_fails(w, n);
 	memcpy(write->bytes, bytes, SIM_SECTOR);
 	write->has_notices = notices != NULL;
 	if (notices)
@@ -191,7 +196,7 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 			sim_fail(w, "bounded-work", n->id,
 				 "two writes to its own slot are in flight");
 	}
-	if (write->error && sim_rng_chance(&w->rng, 800))
+	if (write->error && (n->d.disk.absent || sim_rng_chance(&w->rng, 800)))
 		write->cancelled = true;
 	if (w->setup.defects & SIM_DEFECT_TWICE)
 		end = w->now + 1000;

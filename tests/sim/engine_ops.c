@@ -145,7 +145,8 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
 			     !w->setup.fabric_fencing;
 
-	if (!incarnation && !qd_has(w->check.fence_requested | w->check.forged, node_id))
+	if (!incarnation && !qd_runs_without_disk(&n->d.engine.state) &&
+	    !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");
 	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation)) {
 		sim_check_false_fencing(w, n, sim_by_id(w, node_id), "is fenced though it lives");
@@ -189,7 +190,9 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 		v->undead = true;
 		v->false_success_at = w->now;
 	}
-	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result);
+	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result,
+			 !w->setup.second_hand_per_mille ||
+				 !sim_rng_chance(&w->rng, w->setup.second_hand_per_mille));
 }
 
 /* ---- Other operations ---- */

@@ -62,10 +62,18 @@ static inline bool sim_master_wins(const struct sim_world *w)
 	       (w->setup.validated || (sim_regular_count(w) == 2 && !w->setup.heuristics));
 }
 
-/* Return true if the node runs in outage mode, having the promises of all its peers. */
+/* Return true if the node is in outage mode; see qd_in_outage_mode(). */
 static inline bool sim_in_outage_mode(const struct sim_node *n)
 {
 	return n->running && !n->is_cman && n->d.engine.state.outage.active;
+}
+
+/* Return true if the node's daemon may cast the vote whatever is on the disk. */
+static inline bool sim_has_outage_grant(const struct sim_node *n)
+{
+	const struct qd_state *s = &n->d.engine.state;
+
+	return n->running && !n->is_cman && qd_guard_outage_grant(&s->guard, &s->params);
 }
 
 /* machine.c: operations on a machine. Each also updates the models that depend on it. */
@@ -558,6 +566,7 @@ bool sim_golden_files(const char *folder);
 
 bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n);
 /* Models the daemon's probes_tick(). */
+void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n);
 void sim_probes_tick(struct sim_world *w, struct sim_node *n);
 
 /** Advance the node's Pacemaker, which must be running, and report its state to the daemon. */

@@ -43,7 +43,8 @@ static void operation_end(struct sim_world *w, struct sim_node *n)
 void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_pacemaker *p = &n->pacemaker;
-	struct qd_probe probe = { .id = n->d.engine.state.partition.probe_id };
+	struct qd_probe probe = { .id = n->d.engine.state.partition.probe_id,
+				  .device_answered_id = n->d.engine.probe.device_answered_id };
 
 	if (p->ends && w->now >= p->ends)
 		operation_end(w, n);
@@ -60,5 +61,6 @@ void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 						     .limit_ms = OPERATION_LIMIT_MS };
 	qd_engine_probed(&n->d.engine, probe);
 	qd_engine_set_fencing(&n->d.engine,
-			      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES });
+			      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES,
+							 .freezes = p->freezes });
 }

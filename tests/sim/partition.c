@@ -82,14 +82,16 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 
 	/* In a plain split, Pacemaker runs on every node, if only in standby, and wants no fencing. */
 	if (w->setup.kind == SIM_SPLIT)
-		qd_engine_set_fencing(&n->d.engine, (struct qd_fencing_input){
-							    .pacemaker = QD_PACEMAKER_FENCES });
+		qd_engine_set_fencing(&n->d.engine,
+				      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES,
+								 .freezes = w->setup.freezes });
 	if (!s->partition.nodes) {
 		n->d.engine.probe.progress = (struct qd_fence_progress){ 0 };
 		return;
 	}
 	if (probe.id != s->partition.probe_id)
-		probe = (struct qd_probe){ .id = s->partition.probe_id };
+		probe = (struct qd_probe){ .id = s->partition.probe_id,
+					   .device_answered_id = probe.device_answered_id };
 	else if (!arbitrary)
 		probe.results = findings(w, n);
 	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
@@ -98,6 +100,12 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 	if (arbitrary)
 		probe.progress = arbitrary_progress(w, n);
 	qd_engine_probed(&n->d.engine, probe);
+}
+
+void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n)
+{
+	if (sim_reaches_devices(w, n))
+		n->d.engine.probe.device_answered_id = n->d.engine.state.outage.probe_id;
 }
 
 /* Express the documented ranking as one number, independently of the code under test. */
@@ -113,6 +121,8 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 		any |= findings(w, &w->node[i]);
 		all &= findings(w, &w->node[i]);
 	}
+	if (2 * nodes > w->setup.nodes && w->node[0].d.engine.state.guard.outage.announced)
+		return UINT32_MAX;
 	if (2 * nodes > w->setup.nodes)
 		any |= QD_EXT_CAN_FENCE;
 	favored = (any & QD_EXT_TOP_PRIORITY) && (any & (QD_EXT_CAN_FENCE | QD_EXT_SERVING));

@@ -225,18 +225,6 @@ SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 	       "the agent is said to have lied");
 }
 
-SCENARIO(no_outage_promise_is_sent_when_one_node_disables_outage_mode)
-{
-	cluster_runs(w, 2);
-	w->node[1].want.outage_mode = false;
-	sim_reload(&w->node[1]);
-	sim_stage_pass(w, SECOND);
-	disk_is_with(w, 0);
-	sim_stage_pass(w, 20 * SECOND);
-	EXPECT(!w->node[0].cs_thread.liveness.promise && sim_all_quorate(w, 3),
-	       "a promise is sent although node 2 has disabled outage mode, or quorum is lost");
-}
-
 SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)
 {
 	cluster_runs(w, 3);
