@@ -130,7 +130,13 @@ static inline uint64_t qd_min_sync_timeout_ms(const struct qd_timings *timings)
  * @param interval_ms  the interval to use, which may be that of a slower peer
  * @return max(10, 2 * (master_wait + 1)) intervals, in milliseconds
  */
-uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *timings, uint32_t interval_ms);
+static inline uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *timings,
+						  uint32_t interval_ms)
+{
+	const uint32_t intervals = 2 * (timings->master_wait + 1);
+
+	return (intervals > 10 ? intervals : 10) * (uint64_t)interval_ms;
+}
 
 /**
  * Get the eviction_timeout that applies if neither interval nor tko is configured.

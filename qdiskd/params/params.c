@@ -302,11 +302,6 @@ static void check_device_times(struct resolver *l)
  * timeout (iSCSI's replacement_timeout, 120 seconds), plus one SCSI command timeout (30 seconds). */
 #define PATH_TIMEOUT_DEFAULT_MS 150000u
 
-uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *t, uint32_t interval_ms)
-{
-	return larger(10, 2 * (t->master_wait + 1)) * (uint64_t)interval_ms;
-}
-
 uint32_t qd_default_eviction_timeout_ms(const struct qd_params *p)
 {
 	const struct qd_timings *t = &p->timings;

@@ -392,6 +392,15 @@ static bool may_still_be_master(const struct qd_state *s, uint32_t id)
 	return s->cycle.start_ms < incarnation_end_ms(s, m);
 }
 
+bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)
+		return true;
+	if (qd_has(qd_outage_blockers(s), id))
+		return true;
+	return qd_guard_mark_conflicts(&s->guard, &s->params, id);
+}
+
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	return guard_waits_for(s, id, now_ms) || may_still_be_master(s, id);

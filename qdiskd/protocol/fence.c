@@ -9,9 +9,6 @@
  */
 #include "internal.h"
 
-#define FENCE_PAUSE_MIN_MS 1000u
-#define FENCE_PAUSE_MAX_MS 60000u
-
 /* ---- When to fence ---- */
 
 /* Return true if every peer that holds back this node's bid is dead. If a live peer does so too,
@@ -156,19 +153,6 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	return peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
 }
 
-/* Return the delay before the next attempt. It doubles with each attempt, up to the maximum. */
-static uint64_t fence_pause_ms(uint32_t attempts)
-{
-	uint32_t doublings = 0;
-	uint64_t pause;
-
-	/* The count is 0 if it was reset while the attempt was in progress. */
-	if (attempts > 0)
-		doublings = attempts < 10 ? attempts - 1 : 9;
-	pause = (uint64_t)FENCE_PAUSE_MIN_MS << doublings;
-	return pause < FENCE_PAUSE_MAX_MS ? pause : FENCE_PAUSE_MAX_MS;
-}
-
 /* ---- Results ---- */
 
 /* Apply the result of a fencing operation on the peer's current incarnation. */
@@ -239,20 +223,6 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 	s->fenced.result = in->fenced;
 	s->fenced.wall_s = in->wall_s;
 	s->fenced.ms = in->now_ms;
-}
-
-void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
-{
-	struct qd_peer *m = peer_mut(s, id);
-
-	m->fenced = m->fencing_published = false;
-	m->survived_fencing = true;
-	qd_guard_forget_stop(&s->guard, id);
-	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);
-
-	/* Retry immediately after the first attempt, and with the usual delay after later ones. */
-	if (m->fence_attempts > 1)
-		m->fence_next_ms = now_ms + fence_pause_ms(m->fence_attempts - 1);
 }
 
 /* ---- Poison-pill fencing ---- */

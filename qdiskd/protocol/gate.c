@@ -6,16 +6,6 @@
  * completes this node's block, and replaces the requested vote with the one that it allows. */
 #include "internal.h"
 
-void guard_report_fencing(struct qd_state *s)
-{
-	for_each_node (id, peers(s)) {
-		const struct qd_peer *m = peer_of(s, id);
-
-		qd_guard_observe_fencing(&s->guard, &s->params, id, peer_fenced(m),
-					 m->block.incarnation);
-	}
-}
-
 void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	const bool was_voting = qd_guard_voting(&s->guard);
@@ -37,15 +27,6 @@ void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_ac
 				      in->cycle_start_ms, in->now_ms);
 	if (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK)
 		qd_guard_observe_write(&s->guard);
-}
-
-void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out)
-{
-	if (qd_ring_id_equal(s->vote.killed_ring, s->cs.ring))
-		return; /* already requested in this membership */
-	s->vote.killed_ring = s->cs.ring;
-	logmsg_add(out, reason, s->params.node_id, 0, 0);
-	action_add(out, QD_ACT_KILL_LOCAL_COROSYNC);
 }
 
 /* Append the actions for the guard's verdict. */

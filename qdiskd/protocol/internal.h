@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Internal interface between the protocol's source files.
  *
+ * The files form layers, and appear here from the lowest to the highest. Each file calls only those
+ * that come before it. qdiskd/protocol/step.c comes after all of them, and calls them in the order of
+ * a step.
+ *
  * Conventions for all functions: `s` is the protocol state, `in` is the input of the current
  * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to
  * QD_NODE_MAX, and `m` is the state of a peer. Times are in milliseconds of CLOCK_BOOTTIME. No
@@ -29,26 +33,6 @@ static inline bool check_deadline(struct qd_state *s, uint64_t at_ms, uint64_t n
 		s->wake_ms = at_ms;
 	return at_ms <= now_ms;
 }
-
-/* ---- qdiskd/protocol/step.c ---- */
-/**
- * Append an action. `out` must have room for it.
- * @return the action, whose payload is not initialized
- */
-struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type);
-
-/** Append a log message. `node`, `a` and `b` fill the placeholders of its template. */
-void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a,
-		uint64_t b);
-
-/** Change this node's role and restart its tick count. Asserts that the transition is legal. */
-void role_set(struct qd_state *s, enum qd_node_state role);
-
-/** Request self-fencing. Later steps do nothing. */
-void self_fence(struct qd_state *s, struct qd_actions *out, enum qd_self_fence reason);
-
-/** Request that the daemon exit with `status`. Later steps do nothing. */
-void exit_with(struct qd_state *s, struct qd_actions *out, int status);
 
 /** Return all configured nodes except this one. */
 static inline qd_mask peers(const struct qd_state *s)
@@ -88,7 +72,61 @@ static inline bool fences_by_agents(const struct qd_state *s)
 	return s->params.fencing && !s->params.poison_pill;
 }
 
+/* ---- qdiskd/protocol/action.c ---- */
+
+/**
+ * Append an action. `out` must have room for it.
+ * @return the action, whose payload is not initialized
+ */
+struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type);
+
+/** Append a log message. `node`, `a` and `b` fill the placeholders of its template. */
+void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a,
+		uint64_t b);
+
+/** Request self-fencing. Later steps do nothing. */
+void self_fence(struct qd_state *s, struct qd_actions *out, enum qd_self_fence reason);
+
+/** Request that the daemon exit with `status`. Later steps do nothing. */
+void exit_with(struct qd_state *s, struct qd_actions *out, int status);
+
+/** Log `reason` and request that the local corosync be killed, at most once per membership. */
+void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out);
+
+/* ---- qdiskd/protocol/self.c ---- */
+
+/** Change this node's role and restart its tick count. Asserts that the transition is legal. */
+void role_set(struct qd_state *s, enum qd_node_state role);
+
+/**
+ * Return the time from which the heartbeat age is measured: the start of the write that was the
+ * last heartbeat, or the start of the incarnation if it has had none. written() in
+ * qdiskd/protocol/step.c decides which writes count as heartbeats.
+ */
+uint64_t heartbeat_age_origin_ms(const struct qd_state *s);
+
+/* ---- qdiskd/protocol/quorum.c ---- */
+
+/** Return the sum of the configured votes of `nodes`, without the quorum disk's votes. */
+uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
+
+/**
+ * Return the quorum that follows from the configured votes, including the quorum disk's. Corosync's
+ * quorum may be smaller if an administrator has lowered the expected votes.
+ */
+uint32_t configured_quorum(const struct qd_params *p);
+
+/**
+ * Return true if corosync reports the current membership as quorate, and its nodes alone reach both
+ * corosync's quorum and the configured one.
+ */
+bool quorate_without_disk(const struct qd_state *s);
+
+/** Return true if this node has yet to cast or withdraw the vote in the current membership. */
+bool sync_answer_pending(const struct qd_state *s);
+
 /* ---- qdiskd/protocol/peer_timings.c ---- */
+
 /**
  * The timings that apply to one peer, as it advertises them in its block.
  */
@@ -141,38 +179,13 @@ void longest_timings_update(struct qd_state *s);
  */
 uint32_t slowest_cycles_to_ticks(const struct qd_state *s, uint32_t cycles);
 
-/* ---- qdiskd/protocol/peer.c ---- */
-
-/**
- * Update a peer from its slot after a successful read. Any cycle can record a heartbeat, but only a
- * tick can count a miss. See qdisk-protocol(7), "Peer states".
- */
-void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
-		 const struct qd_input *in, struct qd_actions *out);
-
-/** Return true if the peer is up and in the state "running", which excludes a master. */
-static inline bool peer_is_running(const struct qd_peer *m)
-{
-	return m->up && m->block.state == QD_STATE_RUN;
-}
+/* ---- qdiskd/protocol/fence_state.c ---- */
 
 /** Return true if the peer's current incarnation has been evicted. */
 static inline bool peer_evicted(const struct qd_peer *m)
 {
 	return qd_peer_evicted(m);
 }
-
-/** Return true if the peer is expected to write heartbeats: it is active, and not evicted. */
-static inline bool peer_is_active(const struct qd_peer *m)
-{
-	return m->block_valid && state_is_active(m->block.state) && !peer_evicted(m);
-}
-
-/**
- * Return true if `b` is an eviction that a CMAN master may have written into the victim's slot.
- * That is ruled out if the writer is this node, is not configured, or writes extensions.
- */
-bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b);
 
 /** Return true if the peer's current incarnation has been fenced and is known to be stopped. */
 static inline bool peer_fenced(const struct qd_peer *m)
@@ -199,6 +212,45 @@ static inline void peer_record_off(struct qd_state *s, uint32_t id)
 	qd_guard_observe_power_off(&s->guard, id);
 }
 
+/** Return the delay after `attempts` attempts. It doubles with each attempt, up to a maximum. */
+uint64_t fence_pause_ms(uint32_t attempts);
+
+/**
+ * Revoke the successful fencing of a peer that has written another heartbeat, so that it is fenced
+ * again.
+ */
+void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out);
+
+/** Tell the guard which peers are fenced. Call this when that may have changed. */
+void guard_report_fencing(struct qd_state *s);
+
+/* ---- qdiskd/protocol/peer.c ---- */
+
+/**
+ * Update a peer from its slot after a successful read. Any cycle can record a heartbeat, but only a
+ * tick can count a miss. See qdisk-protocol(7), "Peer states".
+ */
+void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
+		 const struct qd_input *in, struct qd_actions *out);
+
+/** Return true if the peer is up and in the state "running", which excludes a master. */
+static inline bool peer_is_running(const struct qd_peer *m)
+{
+	return m->up && m->block.state == QD_STATE_RUN;
+}
+
+/** Return true if the peer is expected to write heartbeats: it is active, and not evicted. */
+static inline bool peer_is_active(const struct qd_peer *m)
+{
+	return m->block_valid && state_is_active(m->block.state) && !peer_evicted(m);
+}
+
+/**
+ * Return true if `b` is an eviction that a CMAN master may have written into the victim's slot.
+ * That is ruled out if the writer is this node, is not configured, or writes extensions.
+ */
+bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b);
+
 /**
  * Return true if the peer is bidding for master. It need not be up: a node with slow writes can bid
  * without ever counting as up.
@@ -221,108 +273,8 @@ bool peer_is_live_master(const struct qd_peer *m);
  */
 bool peer_may_be_master(const struct qd_peer *m);
 
-/* ---- qdiskd/protocol/own_slot.c ---- */
-
-/** The result of checking this node's own slot. */
-enum own {
-	OWN_OK, /* continue the cycle; if the slot is unreadable, the write is no heartbeat */
-	OWN_STALE_READ, /* stale read: write this node's block, and ignore everything that was read */
-	OWN_TERMINATE, /* self-fencing or an exit was requested: write nothing */
-};
-
-/**
- * Check this node's slot in a successful read. Every write must be preceded by this check. See
- * qdisk-protocol(7), "Local slot".
- */
-enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
-
-/** Reset the state of this node's slot for a new incarnation. */
-void own_slot_reset(struct qd_state *s);
-
-/** Build this node's status block and request its write, unless the shutdown record is final. */
-void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
-
-/* ---- qdiskd/protocol/election.c ---- */
-/**
- * Count the live masters, including this node, and log changes. `s->master` becomes the master's ID
- * if there is exactly one, and 0 otherwise.
- */
-void masters_find(struct qd_state *s, struct qd_actions *out);
-
-/** Run the election for one cycle, after the peers have been updated. */
-void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
-
-/** Drop this node's bid and ack without logging. This does not withdraw the vote. */
-void drop_bid_and_ack(struct qd_state *s);
-
-/** Reset the election state for a new incarnation. */
-void elect_reset(struct qd_state *s);
-
-/** Return true if this node's bid has won, but a peer still holds it back. */
-bool elect_won_but_held(const struct qd_state *s);
-
-/**
- * Return true if the peer keeps this node from becoming master, because of its voting mark, because
- * it may still be master, or because it may still count a member of this partition from before that
- * member's corosync restarted.
- */
-bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms);
-
-/**
- * Return true if an immediate read could end the wait for a possible master that holds back this
- * node's bid. If that time is still to come, schedule a wake-up for it.
- */
-bool elect_read_due(struct qd_state *s, uint64_t now_ms);
-
-/* ---- qdiskd/protocol/vote.c ---- */
-
-/**
- * Return true if the guard refuses a new grant because of this peer: its voting mark conflicts, it
- * may be voting in outage mode, or it may still count a member of this partition from before that member's corosync restarted.
- */
-bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms);
-
-/** Return the sum of the configured votes of `nodes`, without the quorum disk's votes. */
-uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
-
-/** Return true if this node intends to cast the vote, so that its block must ask for a grant. */
-bool vote_wanted(const struct qd_state *s, uint64_t now_ms);
-
-/** Decide on the vote, and request it from the guard. Call this in every step. */
-void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
-
-/**
- * Return how long corosync may be unresponsive while the voting mark is set before it is killed:
- * the longer of heartbeat_timeout and the token timeout.
- */
-uint64_t stall_limit_ms(const struct qd_state *s);
-
-/** Return true if this node has yet to cast or withdraw the vote in the current membership. */
-bool sync_answer_pending(const struct qd_state *s);
-
-/* ---- qdiskd/protocol/gate.c ---- */
-/** Tell the guard which peers are fenced. Call this when that may have changed. */
-void guard_report_fencing(struct qd_state *s);
-
-/** Log `reason` and request that the local corosync be killed, at most once per membership. */
-void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out);
-
-/* ---- qdiskd/protocol/split_disk.c ---- */
-/** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
-void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
-
-/* ---- qdiskd/protocol/stale_view.c ---- */
-/** Return the members of the reported view that are up and record a membership without this node. */
-qd_mask departed_members(const struct qd_state *s);
-
-/**
- * Request that the local corosync be killed if it has kept reporting a quorate view for
- * vote_lifetime after members of that view took over without this node. Call this in each cycle,
- * after the peers and the master have been updated.
- */
-void stale_view_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
-
 /* ---- qdiskd/protocol/maintenance.c ---- */
+
 /** Start or end a maintenance window at an administrator's request on this node. */
 void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
@@ -344,26 +296,59 @@ uint32_t fencing_input_flags(const struct qd_input *in);
  */
 uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms);
 
-/* ---- qdiskd/protocol/shutdown.c ---- */
-/** Begin a clean shutdown. Repeated requests are ignored. */
-void stop_begin(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+/* ---- qdiskd/protocol/survivor_lease.c ---- */
 
-/** Advance a shutdown in progress. Call this in every step, after vote_step(). */
-void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+/** Return true if this node is the sole survivor, so that its next block takes the lease. */
+bool is_sole_survivor(const struct qd_state *s);
+
+/** Shorten the lease if the block whose write is starting does not renew it. */
+void survivor_write_started(struct qd_state *s, uint64_t now_ms);
+
+/** Renew the lease after a successful write, if the block carried the lease flag. */
+void survivor_write_completed(struct qd_state *s, uint64_t write_start_ms);
+
+/**
+ * Return true if this node's lease is valid, so that withdraw_timeout and heartbeat_timeout do not
+ * apply.
+ */
+bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms);
+
+/** Return true if the vote must be cast in this step on the strength of the lease alone. */
+bool survivor_votes(const struct qd_state *s, const struct qd_input *in);
+
+/** Return the additional wait for the lease in a peer's block `b`, or 0 if it has none. */
+uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b);
+
+/* ---- qdiskd/protocol/outage.c ---- */
+
+/** Process the return of peers that corosync reports. Call this before copying `cs` to `s->cs`. */
+void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs);
+
+/** Enter or leave outage mode. Call this in every step. */
+void outage_step(struct qd_state *s, struct qd_actions *out);
+
+/**
+ * Return true if this node is ready for outage mode, and has been without the disk for so long that
+ * the disk cannot give it the vote.
+ */
+bool disk_is_lost(const struct qd_state *s);
+
+/** Return true if outage mode lets this node cast the vote, whatever the disk and the master say. */
+bool outage_votes(const struct qd_state *s, uint64_t now_ms);
+
+/** Return true if the running nodes outside `members` would keep that partition from voting. */
+bool outage_bars_partition(const struct qd_state *s, qd_mask members);
+
+/**
+ * Return true if this node must not fence yet, because the nodes that block its vote may be a majority
+ * that has only lost the disk. Such a majority gets the time to fence first.
+ */
+bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms);
+
+/** Return QD_EXT_OUTAGE_MODE if this node's next block is to announce outage mode, and otherwise 0. */
+uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in);
 
 /* ---- qdiskd/protocol/liveness.c ---- */
-
-/**
- * Return the quorum that follows from the configured votes, including the quorum disk's. Corosync's
- * quorum may be smaller if an administrator has lowered the expected votes.
- */
-uint32_t configured_quorum(const struct qd_params *p);
-
-/**
- * Return true if corosync reports the current membership as quorate, and its nodes alone reach both
- * corosync's quorum and the configured one.
- */
-bool quorate_without_disk(const struct qd_state *s);
 
 /** Record a successful heartbeat whose write started at `at_ms`. */
 void liveness_record_write(struct qd_state *s, uint64_t at_ms);
@@ -401,51 +386,8 @@ void self_fence_postpone(struct qd_state *s, uint64_t now_ms);
 /** Pet the watchdog if one is configured, a pet is due, and this node may keep running. */
 void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/* ---- qdiskd/protocol/survivor_lease.c ---- */
-/** Return true if this node is the sole survivor, so that its next block takes the lease. */
-bool is_sole_survivor(const struct qd_state *s);
-
-/** Shorten the lease if the block whose write is starting does not renew it. */
-void survivor_write_started(struct qd_state *s, uint64_t now_ms);
-
-/** Renew the lease after a successful write, if the block carried the lease flag. */
-void survivor_write_completed(struct qd_state *s, uint64_t write_start_ms);
-
-/**
- * Return true if this node's lease is valid, so that withdraw_timeout and heartbeat_timeout do not
- * apply.
- */
-bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms);
-
-/** Return true if the vote must be cast in this step on the strength of the lease alone. */
-bool survivor_votes(const struct qd_state *s, const struct qd_input *in);
-
-/** Return the additional wait for the lease in a peer's block `b`, or 0 if it has none. */
-uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b);
-
-/* ---- qdiskd/protocol/outage.c ---- */
-/** Process the return of peers that corosync reports. Call this before copying `cs` to `s->cs`. */
-void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs);
-
-/** Enter or leave outage mode, and fence without the disk. Call this in every step. */
-void outage_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
-
-/** Return true if outage mode lets this node cast the vote, whatever the disk and the master say. */
-bool outage_votes(const struct qd_state *s, uint64_t now_ms);
-
-/** Return true if the running nodes outside `members` would keep that partition from voting. */
-bool outage_bars_partition(const struct qd_state *s, qd_mask members);
-
-/**
- * Return true if this node must not fence yet, because the nodes that block its vote may be a majority
- * that has only lost the disk. Such a majority gets the time to fence first.
- */
-bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms);
-
-/** Return QD_EXT_OUTAGE_MODE if this node's next block is to announce outage mode, and otherwise 0. */
-uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in);
-
 /* ---- qdiskd/protocol/failure_detector.c ---- */
+
 /**
  * Record the signs of life that corosync provides for its members.
  *
@@ -480,30 +422,22 @@ bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);
  */
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
-/* ---- qdiskd/protocol/consensus.c ---- */
-/** Shorten or restore corosync's consensus timeout. Call this in every step, after liveness_send(). */
-void consensus_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+/* ---- qdiskd/protocol/split_disk.c ---- */
 
-/* ---- qdiskd/protocol/rank.c ---- */
-/** Adopt the heuristics' score from the input, and determine whether it is sufficient. */
-void score_apply(struct qd_state *s, const struct qd_input *in);
+/** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
+void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
-/**
- * Return true if this node has completed its startup cycles, but must keep initializing because it
- * and a recently active peer disagree about which nodes exist.
- */
-bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms);
+/* ---- qdiskd/protocol/stale_view.c ---- */
 
-/** Update the ranks, and let this node start running or step down. Call this in each cycle. */
-void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+/** Return the members of the reported view that are up and record a membership without this node. */
+qd_mask departed_members(const struct qd_state *s);
 
 /**
- * With reboot="1", self-fence if this node has stepped down because of its score and a healthy
- * master has taken over. See qdisk-protocol(7), "Score".
- *
- * @return true if self-fencing was requested
+ * Request that the local corosync be killed if it has kept reporting a quorate view for
+ * vote_lifetime after members of that view took over without this node. Call this in each cycle,
+ * after the peers and the master have been updated.
  */
-bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+void stale_view_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/partition.c ---- */
 
@@ -548,17 +482,89 @@ bool partition_bids_early(const struct qd_state *s);
  */
 void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
-/* ---- qdiskd/protocol/eviction.c ---- */
-/** Evict, kill and fence peers as necessary. Between ticks, only dropped peers are handled. */
-void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+/* ---- qdiskd/protocol/consensus.c ---- */
 
-/** Return the peers whose eviction notices this node's next block must publish. */
-qd_mask notices_to_publish(const struct qd_state *s);
+/** Shorten or restore corosync's consensus timeout. Call this in every step, after liveness_send(). */
+void consensus_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
-/** Record that the notices in this node's last block have reached the disk. */
-void notices_written(struct qd_state *s);
+/* ---- qdiskd/protocol/election.c ---- */
+
+/**
+ * Count the live masters, including this node, and log changes. `s->master` becomes the master's ID
+ * if there is exactly one, and 0 otherwise.
+ */
+void masters_find(struct qd_state *s, struct qd_actions *out);
+
+/** Run the election for one cycle, after the peers have been updated. */
+void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Drop this node's bid and ack without logging. This does not withdraw the vote. */
+void drop_bid_and_ack(struct qd_state *s);
+
+/** Reset the election state for a new incarnation. */
+void elect_reset(struct qd_state *s);
+
+/** Return true if this node's bid has won, but a peer still holds it back. */
+bool elect_won_but_held(const struct qd_state *s);
+
+/**
+ * Return true if the guard refuses a new grant because of this peer: its voting mark conflicts, it
+ * may be voting in outage mode, or it may still count a member of this partition from before that
+ * member's corosync restarted.
+ */
+bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
+/**
+ * Return true if the peer keeps this node from becoming master, because of its voting mark, because
+ * it may still be master, or because it may still count a member of this partition from before that
+ * member's corosync restarted.
+ */
+bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
+/**
+ * Return true if an immediate read could end the wait for a possible master that holds back this
+ * node's bid. If that time is still to come, schedule a wake-up for it.
+ */
+bool elect_read_due(struct qd_state *s, uint64_t now_ms);
+
+/* ---- qdiskd/protocol/rank.c ---- */
+
+/** Adopt the heuristics' score from the input, and determine whether it is sufficient. */
+void score_apply(struct qd_state *s, const struct qd_input *in);
+
+/**
+ * Return true if this node has completed its startup cycles, but must keep initializing because it
+ * and a recently active peer disagree about which nodes exist.
+ */
+bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms);
+
+/** Update the ranks, and let this node start running or step down. Call this in each cycle. */
+void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/**
+ * With reboot="1", self-fence if this node has stepped down because of its score and a healthy
+ * master has taken over. See qdisk-protocol(7), "Score".
+ *
+ * @return true if self-fencing was requested
+ */
+bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/* ---- qdiskd/protocol/vote.c ---- */
+
+/** Return true if this node intends to cast the vote, so that its block must ask for a grant. */
+bool vote_wanted(const struct qd_state *s, uint64_t now_ms);
+
+/** Decide on the vote, and request it from the guard. Call this in every step. */
+void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/**
+ * Return how long corosync may be unresponsive while the voting mark is set before it is killed:
+ * the longer of heartbeat_timeout and the token timeout.
+ */
+uint64_t stall_limit_ms(const struct qd_state *s);
 
 /* ---- qdiskd/protocol/fence.c ---- */
+
 /** Start, cancel or advance the fencing of one peer. Call this after a successful read. */
 void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 		     struct qd_actions *out);
@@ -577,10 +583,49 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
  */
 void fence_requested(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
+/* ---- qdiskd/protocol/outage_fence.c ---- */
+
+/** Fence peers without the disk. Call this in every step, after outage_step(). */
+void outage_fence_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/protocol/eviction.c ---- */
+
+/** Evict, kill and fence peers as necessary. Between ticks, only dropped peers are handled. */
+void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Return the peers whose eviction notices this node's next block must publish. */
+qd_mask notices_to_publish(const struct qd_state *s);
+
+/** Record that the notices in this node's last block have reached the disk. */
+void notices_written(struct qd_state *s);
+
+/* ---- qdiskd/protocol/shutdown.c ---- */
+
+/** Begin a clean shutdown. Repeated requests are ignored. */
+void stop_begin(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Advance a shutdown in progress. Call this in every step, after vote_step(). */
+void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/protocol/own_slot.c ---- */
+
+/** The result of checking this node's own slot. */
+enum own {
+	OWN_OK, /* continue the cycle; if the slot is unreadable, the write is no heartbeat */
+	OWN_STALE_READ, /* stale read: write this node's block, and ignore everything that was read */
+	OWN_TERMINATE, /* self-fencing or an exit was requested: write nothing */
+};
+
 /**
- * Revoke the successful fencing of a peer that has written another heartbeat, so that it is fenced
- * again.
+ * Check this node's slot in a successful read. Every write must be preceded by this check. See
+ * qdisk-protocol(7), "Local slot".
  */
-void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out);
+enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Reset the state of this node's slot for a new incarnation. */
+void own_slot_reset(struct qd_state *s);
+
+/** Build this node's status block and request its write, unless the shutdown record is final. */
+void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 #endif

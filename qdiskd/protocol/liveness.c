@@ -124,28 +124,6 @@ static bool heartbeat_missing(const struct qd_state *s)
 	return false;
 }
 
-uint32_t configured_quorum(const struct qd_params *p)
-{
-	return (node_votes(p, p->nodes) + p->votes) / 2 + 1;
-}
-
-/* This is the strict test, for decisions that rely on this partition being quorate: it requires a
- * completed sync phase, and the configured quorum as well as corosync's. Compare
- * view_reaches_cs_quorum(). */
-bool quorate_without_disk(const struct qd_state *s)
-{
-	const struct qd_corosync *cs = &s->cs;
-	uint32_t votes = node_votes(&s->params, cs->members);
-
-	if (!cs->connected || cs->syncing || !cs->quorate)
-		return false;
-
-	/* The quorate flag describes the view, which must be this node's current membership. */
-	if (cs->view != cs->members || !qd_has(cs->members, s->params.node_id))
-		return false;
-	return votes >= cs->quorum && votes >= configured_quorum(&s->params);
-}
-
 /* Return true if a node outside the membership could have one of its members fenced: a master, a
  * possible master, a bidder, or a node whose slot is unreadable and could be any of these. */
 static bool master_possible_outside(const struct qd_state *s)

@@ -6,75 +6,6 @@
  * QD_ACTIONS_MAX actions. See qdisk-protocol(7), "Timeouts" and "Startup". */
 #include "internal.h"
 
-struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type)
-{
-	assert(out->count < QD_ACTIONS_MAX);
-	out->action[out->count].type = type;
-	out->action[out->count].node = 0;
-	return &out->action[out->count++];
-}
-
-void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a, uint64_t b)
-{
-	action_add(out, QD_ACT_LOG)->logmsg =
-		(struct qd_logmsg){ .id = id, .node = node, .a = a, .b = b };
-}
-
-/* Return the time from which the heartbeat age is measured: the start of the write that was the
- * last heartbeat, or the start of the incarnation if it has had none. written() decides which
- * writes count as heartbeats. */
-static uint64_t heartbeat_age_origin_ms(const struct qd_state *s)
-{
-	return s->self.has_heartbeat ? s->self.completed_start_ms : s->self.start_ms;
-}
-
-uint64_t qd_heartbeat_age_ms(const struct qd_state *s, uint64_t now_ms)
-{
-	return now_ms > heartbeat_age_origin_ms(s) ? now_ms - heartbeat_age_origin_ms(s) : 0;
-}
-
-/* Return true if this node's role may change from `from` to `to`.
- *
- * A normal start goes from INIT through NONE to RUN. A node stays in NONE until the conditions for
- * running hold, such as a usable corosync and a sufficient rank; see start_step(). It returns there
- * if it loses corosync or is outranked, and can then resume without repeating the startup cycles.
- * Every role can go back to INIT, which begins a new incarnation. */
-static bool role_may_follow(enum qd_node_state from, enum qd_node_state to)
-{
-	switch (from) {
-	case QD_STATE_INIT:
-		return to == QD_STATE_NONE || to == QD_STATE_INIT;
-	case QD_STATE_NONE:
-		return to == QD_STATE_RUN || to == QD_STATE_INIT;
-	case QD_STATE_RUN:
-		return to != QD_STATE_EVICTED;
-	case QD_STATE_MASTER:
-		return to == QD_STATE_RUN || to == QD_STATE_NONE || to == QD_STATE_INIT;
-	case QD_STATE_EVICTED:
-		return false; /* only a master writes this state, into another node's slot */
-	}
-	return false;
-}
-
-void role_set(struct qd_state *s, enum qd_node_state role)
-{
-	assert(role_may_follow(s->role, role));
-	s->role = role;
-	s->role_ticks = 0;
-}
-
-void self_fence(struct qd_state *s, struct qd_actions *out, enum qd_self_fence reason)
-{
-	action_add(out, QD_ACT_SELF_FENCE)->reason = reason;
-	s->finished = true;
-}
-
-void exit_with(struct qd_state *s, struct qd_actions *out, int status)
-{
-	action_add(out, QD_ACT_EXIT)->status = status;
-	s->finished = true;
-}
-
 /* ---- Incarnations ---- */
 
 /* Discard this node's conclusions about its peers when a new incarnation begins.
@@ -515,7 +446,8 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 		return;
 	if (elect_read_due(s, in->now_ms))
 		out->want_immediate_cycle = true;
-	outage_step(s, in, out);
+	outage_step(s, out);
+	outage_fence_step(s, in, out);
 	vote_step(s, in, out);
 	stop_step(s, in, out);
 	if (s->finished)

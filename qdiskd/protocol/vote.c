@@ -20,34 +20,10 @@
  */
 #include "internal.h"
 
-uint32_t node_votes(const struct qd_params *p, qd_mask nodes)
-{
-	uint32_t sum = 0;
-
-	for_each_node (id, nodes)
-		sum += p->node_votes[id - 1];
-	return sum;
-}
-
-bool sync_answer_pending(const struct qd_state *s)
-{
-	return cs_usable(&s->cs) && s->cs.ring.seq != 0 &&
-	       !qd_ring_id_equal(s->guard.vote.ring, s->cs.ring);
-}
-
 /* Return true if this node has cast the vote in the current membership. */
 static bool is_cast_here(const struct qd_state *s)
 {
 	return s->guard.vote.cast && qd_ring_id_equal(s->guard.vote.ring, s->cs.ring);
-}
-
-bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)
-		return true;
-	if (qd_has(qd_outage_blockers(s), id))
-		return true;
-	return qd_guard_mark_conflicts(&s->guard, &s->params, id);
 }
 
 /* Return true if the guard would refuse a cast because another partition may still be quorate. */

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Fencing without the quorum disk, and so without a master: the race between the two nodes of a pair,
+ * and requests in outage mode. See qdisk-protocol(7), "Outage mode". */
+#include "internal.h"
+
+/* The pause between two probes of the peer's fence device. */
+#define PROBE_PERIOD_MS 5000u
+
+/* A device may be able to fence although it answers no probe, so it is tried after this time. */
+#define PROBE_LIMIT_MS 60000u
+
+/* Return the peer that this node must race to fence because it has lost the disk, or 0. */
+static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
+{
+	const uint32_t id = qd_lowest(peers(s));
+
+	if (!cs_usable(&s->cs) || s->stop.wanted || qd_fencing_suspended(s, now_ms))
+		return 0;
+	if (!disk_is_lost(s) || !qd_needs_first_hand_news(s, id) || survivor_lease_valid(s, now_ms))
+		return 0;
+
+	/* Like wait_for_all, this keeps two nodes from resetting each other after every boot. */
+	return s->guard.outage.joined ? id : 0;
+}
+
+/* Return how long this node waits before it fences its rival, once the fence device has answered.
+ *
+ * The two nodes never wait equally long. The order follows from their IDs, because they may disagree
+ * about the last master. A peer that still has the disk fences at once, so the node with the lower ID
+ * goes last if it has seen its peer keep the disk. */
+static uint64_t race_delay_ms(const struct qd_state *s, uint32_t id)
+{
+	const uint32_t turns = id < s->params.node_id ? 1 : s->outage.lost_disk_first ? 2 : 0;
+
+	return s->params.token_ms / 2 + (uint64_t)turns * s->params.fence_delay_ms;
+}
+
+/* Probe the rival's fence device until it answers, and then set the time for fencing.
+ *
+ * A request to a device that is out of reach would take effect when the network returns, and reset a
+ * healthy node. If the device did not answer at once, the network may just have returned, so corosync
+ * also gets the time to merge the partitions. */
+static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input *in)
+{
+	struct qd_race *race = &s->outage.race;
+	uint64_t waited_ms;
+
+	if (!race->rival) {
+		*race = (struct qd_race){ .rival = id, .since_ms = in->now_ms };
+		race->first_probe_id = s->outage.probe_id + 1;
+	}
+	waited_ms = in->now_ms - race->since_ms;
+	if (in->probe.device_answered_id >= race->first_probe_id || waited_ms >= PROBE_LIMIT_MS) {
+		race->fence_ms = in->now_ms + race_delay_ms(s, id);
+		if (waited_ms > s->params.token_ms / 2)
+			race->fence_ms += s->params.token_ms + s->params.consensus_ms;
+	} else if (in->now_ms >= race->next_probe_ms) {
+		race->next_probe_ms = in->now_ms + PROBE_PERIOD_MS;
+		s->outage.probe_id++;
+	}
+}
+
+/* Advance the race against the peer of a pair. After a failed attempt, the race begins again. */
+static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	struct qd_race *race = &s->outage.race;
+	const uint32_t id = rival(s, in->now_ms);
+
+	if (!id || peer_of(s, id)->fencing || in->now_ms < peer_of(s, id)->fence_next_ms) {
+		*race = (struct qd_race){ 0 };
+		return;
+	}
+	if (!race->fence_ms) {
+		race_schedule(s, id, in);
+		if (race->fence_ms)
+			logmsg_add(out, QD_LOGMSG_OUTAGE_RACE, id, race->fence_ms - in->now_ms, 0);
+	}
+	if (race->fence_ms && in->now_ms >= race->fence_ms)
+		fence_by_agent(s, id, out);
+}
+
+/* A partition without the disk has no master, so each node serves its own requests. */
+static void requests_step(struct qd_state *s, struct qd_actions *out)
+{
+	for_each_node (id, s->outage.active && !s->stop.wanted ? peers(s) : 0) {
+		if (peer_of(s, id)->fence_wanted)
+			fence_by_agent(s, id, out);
+	}
+}
+
+void outage_fence_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	if (!in->tick)
+		return;
+	requests_step(s, out);
+	race_step(s, in, out);
+}
