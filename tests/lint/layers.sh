@@ -7,7 +7,9 @@
 # included only by the directories that list it.
 #
 # Within qdiskd/daemon, no modules may depend on each other in a cycle, whether by includes, by
-# symbols or by using each other's state. See qdiskd/README, "The modules of the daemon".
+# symbols or by using each other's state. See qdiskd/README, "The modules of the daemon". The files
+# of qdiskd/protocol must not call each other in a cycle either, and its internal.h must list them
+# from the lowest layer to the highest.
 #
 # Environment: BUILD  the build directory (default build/); must be a release build
 set -u
@@ -130,6 +132,36 @@ calls() {
 		END { for (s in wanted) if (!(s in defined) && (s !~ allowed || s ~ impure)) print s " is called" }'
 }
 
+# dependencies: read the names of object files, and print "OBJECT OBJECT SYMBOL" for each symbol that
+# the first takes from the second.
+dependencies() {
+	xargs nm -Ag | awk '
+		{ file = $1; sub(/:[^:]*$/, "", file) }
+		$(NF - 1) == "U" { wanted[file " " $NF]; next }
+		$(NF - 1) ~ /^[TRDB]$/ { owner[$NF] = file }
+		END { for (w in wanted) { split(w, f, " "); if (f[2] in owner) print f[1], owner[f[2]], f[2] } }'
+}
+
+# upward_calls LAYER...: read dependencies, and print those on a later layer. A layer is a directory
+# or an object file, given by the end of its path.
+upward_calls() {
+	awk -v layers="$*" '
+		function layer_of(file,    dir, i) {
+			dir = file; sub("/[^/]*$", "", dir)
+			for (i = 1; i <= n; i++) if (file ~ "/" layer[i] "$" || dir ~ "/" layer[i] "$") return i
+		}
+		BEGIN { n = split(layers, layer, " ") }
+		{ from = layer_of($1); to = layer_of($2) }
+		from && to > from { print layer[from] " uses " $3 " of " layer[to] ", which is a higher layer" }'
+}
+
+# wrong_protocol_order OBJECTS: print the calls that contradict the order of the files in internal.h.
+wrong_protocol_order() {
+	# shellcheck disable=SC2046 # a list of files
+	printf '%s\n' "$1"/*.o | dependencies |
+		upward_calls $(sed -n 's|^/\* ---- qdiskd/protocol/\(.*\)\.c .*|\1.o|p' qdiskd/protocol/internal.h)
+}
+
 # ---- The modules of the daemon ----
 #
 # Each of the next three functions prints one line "FILE FILE" for each dependency of the first file
@@ -142,13 +174,10 @@ daemon_includes() {
 		!($1 ~ /\.c$/ && $3 == "qdiskd/daemon/daemon.h") { print $1, $3 }'
 }
 
-# daemon_symbols DIRECTORY: examine the daemon's object files, which are in DIRECTORY.
-daemon_symbols() {
-	basename -s .c qdiskd/daemon/*.c | sed "s|.*|$1/&.o|" | xargs nm -Ag | awk '
-		{ file = $1; sub(/:[^:]*$/, "", file) }
-		$(NF - 1) == "U" { wanted[file " " $NF]; next }
-		$(NF - 1) ~ /^[TRDB]$/ { owner[$NF] = file }
-		END { for (w in wanted) { split(w, f, " "); if (f[2] in owner) print f[1], owner[f[2]] } }'
+# symbol_uses OBJECTS SOURCES: examine the object files, in the directory OBJECTS, of the source
+# files in the directory SOURCES.
+symbol_uses() {
+	basename -s .c "$2"/*.c | sed "s|.*|$1/&.o|" | dependencies | cut -d ' ' -f 1,2
 }
 
 # daemon_state_uses: a member of struct daemon belongs to the header that defines its type.
@@ -215,10 +244,16 @@ fi
 
 pacemaker_calls | nothing only_one_directory_runs_pacemakers_tools
 
+# A header in include/ can hide a call to a higher layer from the check of the includes.
+# shellcheck disable=SC2046 # a list of directories
+objects_of pure | dependencies | upward_calls $(awk '{ print $1 }' <<<"$list") | nothing pure_directories_call_only_lower_layers
+symbol_uses "$objects/qdiskd/protocol" qdiskd/protocol | cycles | nothing protocol_files_form_no_cycle
+wrong_protocol_order "$objects/qdiskd/protocol" | nothing protocol_files_call_only_earlier_files
+
 check the_daemon_is_built test -e "$objects/qdiskd/daemon/main.o"
 {
 	daemon_includes
-	daemon_symbols "$objects/qdiskd/daemon"
+	symbol_uses "$objects/qdiskd/daemon" qdiskd/daemon
 	daemon_state_uses
 } | cycles | nothing daemon_modules_form_no_cycle
 leaves_with_daemon | nothing leaf_modules_do_not_see_the_daemon
@@ -248,10 +283,15 @@ echo '#include "reload.h"' >>qdiskd/daemon/heuristics.c
 daemon_includes | cycles | found cycle_of_includes_is_detected '^cycle:.* heuristics'
 cp -r "$objects/qdiskd/daemon" objects
 echo 'void daemon_exit(void); void daemon_now_ms(void) { daemon_exit(); }' | ${CC:-cc} -x c -c -o objects/clock.o -
-daemon_symbols objects | cycles | found cycle_of_symbols_is_detected '^cycle:.* clock'
+symbol_uses objects qdiskd/daemon | cycles | found cycle_of_symbols_is_detected '^cycle:.* clock'
+cp -r "$objects/qdiskd/protocol" protocol
+echo 'void vote_step(void); void node_votes(void) { vote_step(); }' | ${CC:-cc} -x c -c -o protocol/quorum.o -
+symbol_uses protocol qdiskd/protocol | cycles | found cycle_in_the_protocol_is_detected '^cycle:.* quorum'
+wrong_protocol_order ./protocol | found call_of_a_later_file_is_detected '^quorum.o uses vote_step'
+echo ./protocol/peer.o ./params/params.o f | upward_calls protocol params | found call_of_a_higher_layer_is_detected '^protocol uses f'
 echo 'd->pending.phase;' >>qdiskd/daemon/monitor_startup.c
 {
-	daemon_symbols "$objects/qdiskd/daemon"
+	symbol_uses "$objects/qdiskd/daemon" qdiskd/daemon
 	daemon_state_uses
 } | cycles | found cycle_through_state_is_detected '^cycle:.* monitor_startup'
 echo '#include "daemon.h"' >>qdiskd/daemon/process.c
