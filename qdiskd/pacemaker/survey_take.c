@@ -18,15 +18,6 @@ static bool uses_keys(const struct cib *cib)
 	return false;
 }
 
-static bool uses_watchdog(const struct cib *cib)
-{
-	for (uint32_t i = 0; i < cib->device_count; i++) {
-		if (cib->device[i].poison_pill)
-			return true;
-	}
-	return cib_fencing_needs_quorum(cib, NULL);
-}
-
 struct survey survey_take(struct runner *r, const struct cib *cib)
 {
 	struct survey survey = { .state = SURVEY_ABSENT };
@@ -35,7 +26,7 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	if (code == PACEMAKER_NOT_INSTALLED)
 		return survey;
 	survey.action_off = cib && cib->action_off;
-	survey.uses_watchdog = cib && uses_watchdog(cib);
+	survey.uses_watchdog = cib && cib_uses_watchdog(cib);
 	if (code == PACEMAKER_NOT_RUNNING) {
 		survey.state = SURVEY_STOPPED;
 		return survey;

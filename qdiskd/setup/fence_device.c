@@ -229,6 +229,8 @@ int helper_power_fencing(char **args)
 		helper_fail("%s", error);
 	if (cib.fencing_disabled)
 		helper_fail("Pacemaker's fencing is disabled");
+	if (cib_uses_watchdog(&cib))
+		helper_fail("Pacemaker's fencing relies on a watchdog");
 	for (char **id = args + 1; *id; id++) {
 		const struct cib_node *node =
 			cib_node_find(&cib, (uint32_t)strtoul(*id, NULL, 10), "");

@@ -89,8 +89,9 @@ int helper_agent_test(char **args);
 int helper_primitive(char **args);
 
 /**
- * CIB ID...: succeed if this CIB file has power fencing for each of these nodes. Prints "also" if it has
- * other kinds of fencing too, such as storage fencing or sbd, and otherwise "only".
+ * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no fencing that
+ * relies on a watchdog. Prints "also" if it has other kinds of fencing too, such as storage fencing, and
+ * otherwise "only".
  */
 int helper_power_fencing(char **args);
 

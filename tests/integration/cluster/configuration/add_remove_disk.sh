@@ -425,7 +425,7 @@ outage_mode_is() {
 	for device in "${@:2}"; do
 		# shellcheck disable=SC2086	# a list of words
 		primitive "fence$((++i))" stonith:$device
-	done | cib_write
+	done | cib_write ${property:+"$property"}
 	[ -z "${levels:-}" ] || sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" "$RIG_ST/cib.xml"
 	succeeds add-disk /dev/qlun --show
 	if [ "$1" = on ]; then output_has '^\+.*outage_mode: 1'; else refute grep outage_mode "$RIG_ST/output"; fi
@@ -437,6 +437,18 @@ add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 	outage_mode_is off 'fence_ipmilan meta_target-role=Stopped'
 	levels="<fencing-level id='a' target='n2' index='1' devices='fence2'/>" outage_mode_is off fence_ipmilan fence_scsi
 	levels="<fencing-level id='a' target='n2' index='1' devices='fence2,fence1'/>" outage_mode_is on fence_ipmilan fence_scsi
+	outage_mode_is off fence_ipmilan fence_sbd
+	property=have-watchdog=true outage_mode_is off fence_ipmilan
+	rm "$RIG_ST/cib.xml"
+}
+
+add_keeps_the_longest_fixed_delay_as_fence_delay() {
+	outage_mode_is on 'fence_ipmilan pcmk_delay_base=n1:12s;n2:0' 'fence_ipmilan delay=8'
+	output_has '^\+.*fence_delay: 12$'
+	outage_mode_is on 'fence_ipmilan pcmk_delay_base=1min'
+	output_has '^\+.*fence_delay: 60$'
+	outage_mode_is on 'fence_ipmilan pcmk_delay_max=30s'
+	refute grep fence_delay: "$RIG_ST/output"
 	rm "$RIG_ST/cib.xml"
 }
 
@@ -546,6 +558,7 @@ scenario failed_remove_does_not_restore_the_delays
 scenario remove_with_pcs_rolls_back_or_removes_expected_votes
 scenario remove_restores_the_delays
 scenario add_enables_outage_mode_only_if_every_node_has_power_fencing
+scenario add_keeps_the_longest_fixed_delay_as_fence_delay
 scenario add_follows_a_remove
 scenario add_freezes_only_with_pure_power_fencing_and_remove_undoes_it
 scenario set_is_distributed_by_crmsh_and_pcs
