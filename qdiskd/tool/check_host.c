@@ -186,12 +186,14 @@ static void cib_delays_check(const struct cib *cib, struct check_report *report)
 }
 
 /* Explain what no-quorum-policy means for a brief loss of quorum, which a quorum disk can cause. */
-static void policy_check(const struct cib *cib, struct check_report *report)
+static void policy_check(const struct cib *cib, bool outage_mode, struct check_report *report)
 {
 	static const char freeze[] =
 		"if every node has power fencing, set the cluster property no-quorum-policy=freeze";
 	static const char stop[] =
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
+	static const char power_only[] =
+		"accept the interruption, or use only power fencing and set the cluster property no-quorum-policy=freeze";
 	const bool fences = !cib->fencing_disabled && cib_has_fencing(cib, NULL);
 	const bool powers_off = fences && !cib_fencing_may_leave_running(cib);
 
@@ -207,6 +209,10 @@ static void policy_check(const struct cib *cib, struct check_report *report)
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", stop,
 			"Pacemaker's no-quorum-policy is freeze, but fencing may leave a node running, so its services could run on two nodes");
+	else if (outage_mode && fences && !cib_uses_watchdog(cib))
+		check_add_finding(
+			report, QD_SEV_WARNING, "quorum-policy", powers_off ? freeze : power_only,
+			"outage mode is on and Pacemaker's no-quorum-policy is not freeze, so a node that must fence its peer before it regains quorum interrupts its own services");
 	else if (powers_off)
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", freeze,
@@ -233,7 +239,7 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 		cib_delays_check(&cib, report);
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
 	inputs->stonith_off = cib.fencing_disabled;
-	policy_check(&cib, report);
+	policy_check(&cib, inputs->params->outage_mode, report);
 	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);
 	return &cib;
 }

@@ -424,10 +424,17 @@ policies() {
 	policy_is_rated info freeze fence_good && policy_is_rated warning stop fence_good && policy_is_rated warning suicide fence_good &&
 		policy_is_rated warning freeze fence_sbd && policy_is_rated '' stop fence_sbd
 }
+outage_mode_needs_freeze() {
+	conf "$dev" 'outage_mode="1"' || return 1
+	policy_is_rated warning stop fence_good && grep -q 'outage mode is on' "$tmp/out" &&
+		policy_is_rated warning stop fence_scsi && grep -q 'use only power fencing' "$tmp/out" &&
+		policy_is_rated info freeze fence_good && policy_is_rated '' stop fence_sbd &&
+		conf "$dev" && policy_is_rated '' stop fence_scsi
+}
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 48
+plan 49
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -477,4 +484,5 @@ check fence_test_rejects_invalid_usage fence_usage
 check fence_delays_are_reported_unless_they_are_zero delays
 check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
 check no_quorum_policy_is_rated_by_the_kind_of_fencing policies
+check no_quorum_policy_stop_is_reported_in_outage_mode outage_mode_needs_freeze
 check fence_test_says_so_if_there_is_nothing_to_test fence_without_file
