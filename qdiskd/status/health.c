@@ -25,7 +25,7 @@ enum loss {
 	LOSS_MASTER,
 	LOSS_NODE,    /* the node, other than the master, whose failure is worst */
 	LOSS_DISK,    /* all nodes lose the quorum disk */
-	LOSS_NETWORK, /* every node is isolated from all others */
+	LOSS_NETWORK, /* every node is isolated from all others; but see majority_outcome() */
 	LOSSES
 };
 
@@ -38,6 +38,7 @@ struct outcome {
 	qd_mask stop;		  /* the surviving nodes that lose quorum */
 	uint32_t votes;		  /* votes of the partition that was evaluated */
 	bool one_wins;		  /* only one node of `quorate` wins, and it is not known which */
+	bool needs_majority;	  /* no node would have quorum if all were isolated */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 
@@ -193,6 +194,18 @@ static bool majority_blocks_all(const struct status_snapshot *s)
 	return s->outage.possible && 2 * qd_count(running(s)) > s->node_count + 2;
 }
 
+/* If only a majority can win, the isolation of all nodes suspends the cluster until the network returns,
+ * as it would without a quorum disk. That is not a defect that the administrator could repair, so the
+ * text mentions it, and the verdict depends on the isolation of one node. */
+static struct outcome majority_outcome(const struct status_snapshot *s)
+{
+	struct outcome o = worst_node_failure(s, s->corosync.members);
+
+	o.node = 0;
+	o.needs_majority = true;
+	return o;
+}
+
 /* The result is that of the candidate with which the services would fare worst. */
 static struct outcome network_outcome(const struct status_snapshot *s)
 {
@@ -200,7 +213,7 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	struct outcome worst = { .possible = false };
 
 	for_each_node (id, candidates) {
-		struct outcome o = partition_outcome(s, qd_bit(id), !majority_blocks_all(s));
+		struct outcome o = partition_outcome(s, qd_bit(id), /* disk */ true);
 
 		o.waits = s->outage.active && waits_for_fencing(s, qd_bit(id));
 		services_check(s, members & ~qd_bit(id), &o);
@@ -233,7 +246,7 @@ static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss
 	if (loss == LOSS_MASTER || loss == LOSS_NODE)
 		return worst_node_failure(s, loss == LOSS_MASTER ? master : members & ~master);
 	if (loss == LOSS_NETWORK)
-		return network_outcome(s);
+		return majority_blocks_all(s) ? majority_outcome(s) : network_outcome(s);
 	o = partition_outcome(s, members,
 			      /* disk */ has_vote_without_disk(s));
 	o.possible = members != 0 && !s->outage.active;
@@ -342,6 +355,8 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 		qd_text_add(text, size, " %s QUORUM with %u of %u votes (%u needed)",
 			    one_of(o->stop) ? "LOSES" : "LOSE", o->votes,
 			    s->corosync.expected_votes, s->corosync.quorum);
+	} else if (o->needs_majority) {
+		qd_text_add(text, size, "a majority keeps quorum; without one, all nodes wait");
 	} else {
 		add_list(text, size, s, o->quorate, o->one_wins ? " or " : " and ");
 		qd_text_add(text, size, " %s quorum with %u of %u votes",

@@ -128,6 +128,10 @@ TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
 CASE(one_standby_node_of_three_is_no_risk, trio, cluster->nodes.standby = N1, expect(SURVIVES, ALL),
      has(reply, "n2 or n3 keeps quorum with 3 of 5 votes, n1 loses it"))
 
+CASE(healthy_trio_with_outage_mode_is_safe_and_says_that_it_needs_a_majority, trio,
+     snapshot.outage.possible = true, expect(SURVIVES, ALL), has(reply, "\"problems\": []"),
+     has(reply, "a majority keeps quorum; without one, all nodes wait"))
+
 CASE(node_without_pacemaker_does_not_take_over, pair, cluster->nodes.online = N1,
      expect(FAILS, "node disk network "), has(reply, "n2 is not online in Pacemaker"))
 
