@@ -14,11 +14,11 @@ SWITCH_ADDRESS=$RIG_NET.110
 
 # --- the cluster
 
-# fencer_rig_start NODES SETTINGS: boot the nodes with these lines in the section qdisk of
+# fencer_rig_start NODES SETTINGS [key=value...]: boot the nodes with these lines in the section qdisk of
 # corosync.conf, and install fence_switch. No daemon is started.
 fencer_rig_start() {
 	local n
-	cluster_start "$1" token=3000 default_times=1 votes=$(($1 - 1)) fence=none transport=udpu
+	cluster_start "$1" token=3000 default_times=1 votes=$(($1 - 1)) fence=none transport=udpu "${@:3}"
 	qdiskd_without_cluster_conf
 	corosync_conf_only "label: rig;$2"
 	in_switch ip link set br0 address 02:51:44:00:02:00 # otherwise it follows the ports

@@ -3,11 +3,10 @@
 # sbd.sh: run sbd alongside qdiskd, on a separate disk. sbd must trust the quorum that the
 # quorum disk provides, its poison pill must work, and neither daemon may disturb the other. The
 # test also runs qdiskd's own poison-pill fencing (fence="poison_pill") and prints how long each method
-# takes. Needs sbd, Pacemaker and FUSE.
-# shellcheck source=tests/integration/cluster/cluster.sh
-. "$(dirname "$0")/../cluster.sh"
-# shellcheck source=tests/lib/rig/pacemaker.sh
-. "$RIG_DIR/pacemaker.sh"
+# takes. Last, it checks that neither of sbd's modes is combined with outage mode. Needs sbd, Pacemaker
+# and FUSE.
+# shellcheck source=tests/integration/cluster/fencer.inc
+. "$(dirname "$0")/../fencer.inc"
 # shellcheck source=tests/lib/rig/watchdog.sh
 . "$RIG_DIR/watchdog.sh"
 pacemaker_needed sbd
@@ -15,6 +14,7 @@ cluster_enter "$@"
 watchdog_needed
 
 SBD_WATCHDOG_S=10
+sbd_device=(-d /dev/qdata) # empty in watchdog-only mode
 
 # sbd_do NODE COMMAND...: run an sbd command on sbd's disk.
 sbd_do() {
@@ -28,7 +28,7 @@ sbd_do() {
 sbd_start() {
 	service_start syslog "$1" socat -u UNIX-RECV:/dev/log,mode=666 "OPEN:$RIG_ST/n$1/sbd.log,creat,append"
 	await 5 node_exec "$1" test -S /dev/log
-	service_start sbd "$1" sbd -v -d /dev/qdata -n "$(node_name "$1")" -w /dev/null -P -p /run/sbd.pid watch
+	service_start sbd "$1" sbd -v "${sbd_device[@]}" -n "$(node_name "$1")" -w /dev/null -P -p /run/sbd.pid watch
 }
 # shellcheck disable=SC2016	# for the shell in the node
 sbd_runs() { node_exec "$1" sh -c 'read -r p < /run/sbd.pid && kill -0 "$p"' 2> /dev/null; }
@@ -153,10 +153,44 @@ sbd_distrusts_the_quorum_with_corosyncs_default() {
 	await 10 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
 }
 
+# ---- Outage mode ----
+
+# outage_rig_start [PROPERTY=VALUE]: start a pair that has power fencing and outage_mode=1. Standard
+# input has further resources.
+outage_rig_start() {
+	local resources
+	resources=$(cat)
+	rig_stop
+	fencer_rig_start 2 "outage_mode: 1" token=1500 data=4M lun=faulty
+	{ pdu_device pdu1 1; pdu_device pdu2 2; echo "$resources"; } | pacemaker_configure "$@"
+}
+
+# sbd relies on the victim's loss of quorum, so the survivor must neither race to fence its peer nor
+# vote without the disk. Pacemaker itself sets have-watchdog when it finds sbd running.
+survivor_without_the_disk_neither_fences_nor_votes() {
+	all_runs
+	await 20 cib_file_has 1 'have-watchdog" value="true"'
+	await 30 status_is 1 .pacemaker.state running
+	lun_all err
+	await "$RIG_MASTER_S" log_contains 1 "no heartbeat written"
+	node_power_cut 2
+	await "$RIG_MEMBERSHIP_S" refute node_quorate 1
+	steadily 5 refute node_quorate 1
+	refute log_contains 1 "entering outage mode"
+	refute log_contains 1 "fencing node"
+	switchings_are ""
+}
+outage_mode_is_not_used_with_disk_based_sbd() { survivor_without_the_disk_neither_fences_nor_votes; }
+outage_mode_is_not_used_with_watchdog_only_sbd() { survivor_without_the_disk_neither_fences_nor_votes; }
+
+sbd_disk_create() {
+	sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
+		{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
+}
+
 cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/fakedog/watchdog" watchdog_outside="1" fence="poison_pill"'
 pacemaker_configure stonith-enabled=true < /dev/null
-sbd_do 1 -1 $SBD_WATCHDOG_S -4 $((2 * SBD_WATCHDOG_S)) create > "$RIG_ST/sbd.out" 2>&1 ||
-	{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
+sbd_disk_create
 scenario sbd_and_qdiskd_run_on_separate_disks
 scenario sbd_trusts_quorum_with_generated_sync_timeout
 scenario sbd_poison_pill_resets_victim_and_peer_stays_quorate
@@ -166,4 +200,12 @@ scenario_long node_that_has_lost_its_power_is_fenced_over_the_quorum_disk
 scenario_long victim_rejoins_both_sbd_and_qdiskd
 scenario_long eviction_by_qdiskd_leaves_sbd_of_the_winner_alone
 scenario_long sbd_distrusts_the_quorum_with_corosyncs_default
+
+scenario_reset() { :; } # each of the remaining scenarios has its own rig
+outage_rig_start < <(primitive sbd stonith:fence_sbd devices=/dev/qdata)
+sbd_disk_create
+scenario outage_mode_is_not_used_with_disk_based_sbd
+sbd_device=()
+outage_rig_start stonith-watchdog-timeout=$((2 * SBD_WATCHDOG_S))s < /dev/null
+scenario outage_mode_is_not_used_with_watchdog_only_sbd
 tap_done
