@@ -384,8 +384,10 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 	const uint64_t now_ms = in->now_ms;
 	const bool slow = s->params.timings.interval_ms > s->enforced.interval_ms;
 
-	/* The first pet arms the watchdog, which must not happen before peers can see this node. */
-	if (!s->params.watchdog || !s->liveness.known_alive_ms)
+	/* The first pet arms the watchdog, which must not happen before peers can see this node. A
+	 * daemon that runs without the disk cannot wait for that, because its predecessor may have left
+	 * the watchdog armed. */
+	if (!s->params.watchdog || (!s->liveness.known_alive_ms && !qd_runs_without_disk(s)))
 		return;
 	if (pet_is_due(s, in, slow)) {
 		s->liveness.pet_ms = now_ms;
