@@ -36,7 +36,7 @@ stalled_corosync_is_killed_when_vote_is_in_flight() {
 	whole_again "$master"
 }
 
-cast_may_be_in_flight() { node_exec "$1" grep -qs 0 /run/qdiskd/votes-settled; }
+cast_may_be_in_flight() { [ "$(node_exec "$1" od -An -td8 /run/qdiskd/votes-settled | xargs)" != 1 ]; }
 
 # Kill the daemon between two polls. After a death during a poll, the next daemon rightly assumes
 # that a cast is in flight.
