@@ -111,6 +111,17 @@ static bool waits_for_fencing(const struct status_snapshot *s, qd_mask side)
 	return s->outage.possible && 2 * votes_of(s, side) < votes_of(s, UINT64_MAX);
 }
 
+/* Predict the outcome for `side` after it has lost the other members. If it `waits` for their fencing
+ * while fencing is suspended, it never gets the vote. */
+static struct outcome takeover_outcome(const struct status_snapshot *s, qd_mask side, bool waits)
+{
+	const bool waits_forever = waits && s->suspension != STATUS_NOT_SUSPENDED;
+	struct outcome o = partition_outcome(s, side, /* disk */ !waits_forever);
+
+	o.waits = waits;
+	return o;
+}
+
 /* Add what would stop the services on the nodes that stay quorate. `lost` must be fenced. */
 static void services_check(const struct status_snapshot *s, qd_mask lost, struct outcome *o)
 {
@@ -150,12 +161,10 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
 	struct outcome worst = { 0 };
 
 	for (; nodes; nodes &= nodes - 1) {
-		struct outcome o =
-			partition_outcome(s, s->corosync.members & ~qd_bit(qd_lowest(nodes)),
-					  /* disk */ true);
+		const qd_mask side = s->corosync.members & ~qd_bit(qd_lowest(nodes));
+		struct outcome o = takeover_outcome(s, side, waits_for_fencing(s, side));
 
 		o.node = qd_lowest(nodes);
-		o.waits = waits_for_fencing(s, s->corosync.members & ~qd_bit(o.node));
 		services_check(s, qd_bit(o.node), &o);
 		if (!worst.possible || is_worse(&o, &worst))
 			worst = o;
@@ -213,9 +222,9 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	struct outcome worst = { .possible = false };
 
 	for_each_node (id, candidates) {
-		struct outcome o = partition_outcome(s, qd_bit(id), /* disk */ true);
+		const bool waits = s->outage.active && waits_for_fencing(s, qd_bit(id));
+		struct outcome o = takeover_outcome(s, qd_bit(id), waits);
 
-		o.waits = s->outage.active && waits_for_fencing(s, qd_bit(id));
 		services_check(s, members & ~qd_bit(id), &o);
 		if (!worst.possible || harm_of(&o) > harm_of(&worst))
 			worst = o;
@@ -364,6 +373,9 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 			    s->corosync.expected_votes);
 		if (o->waits)
 			qd_text_add(text, size, ", after a pause for fencing");
+		if (o->waits && s->pacemaker.state == SURVEY_RUNNING &&
+		    !s->pacemaker.cluster.freezes)
+			qd_text_add(text, size, " (no-quorum-policy is not freeze)");
 		if (o->stop) {
 			qd_text_add(text, size, ", ");
 			add_nodes(text, size, s, o->stop);
@@ -742,6 +754,10 @@ static void find_vote(struct problem_search *f)
 	/* A failing disk explains a missing vote, except in outage mode, which does not need the
 	 * disk. */
 	if (s->failing.error && !s->outage.active)
+		return;
+
+	/* Without the disk, a pair neither needs nor casts the vote while both nodes run. */
+	if (s->outage.active && s->node_count == 2 && quorate(s) && !s->outage.stopped)
 		return;
 
 	/* With master_wins, only the master casts the vote. */

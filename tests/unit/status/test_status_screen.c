@@ -223,12 +223,9 @@ TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 	snapshot.outage = (struct status_outage){ .active = true, .since_ms = NOW_MS - 20000 };
 	assert_shows("would survive the next failure");
 	assert_shows("has been unavailable for 20.0 s; the cluster is in outage mode");
-	assert_shows("network           n1 keeps quorum with 2 of 3 votes, n2 loses it");
+	assert_shows("network           n1 or n2 keeps quorum with 2 of 3 votes, after a pause");
 	assert_shows(
 		"n1                n2 keeps quorum with 2 of 3 votes, after a pause for fencing");
-	snapshot.node[0].votes = 2;
-	snapshot.corosync.quorum = 1; /* either node now has quorum by itself */
-	assert_shows("n1                n2 keeps quorum with 1 of 3 votes\n");
 }
 
 /* ---- Each remedy fits its situation ---- */

@@ -116,15 +116,6 @@ TEST(node_in_standby_neither_takes_over_nor_wins_a_partition, pair)
 	has(reply, "n2 keeps quorum with 2 of 3 votes, n1 loses it");
 }
 
-TEST(standby_leader_of_a_disk_outage_loses_the_services_in_a_partition, pair)
-{
-	cluster->nodes.standby = N1;
-	snapshot.master = 0;
-	snapshot.corosync.disk_failed = N1 | N2;
-	snapshot.outage = (struct status_outage){ .active = true };
-	expect(FAILS, "master disk ");
-}
-
 CASE(one_standby_node_of_three_is_no_risk, trio, cluster->nodes.standby = N1, expect(SURVIVES, ALL),
      has(reply, "n2 or n3 keeps quorum with 3 of 5 votes, n1 loses it"))
 
@@ -206,3 +197,64 @@ CASE(cluster_without_pacemaker_is_judged_by_quorum_and_fencing, pair_without_pac
 
 CASE(plugin_repeats_a_bad_verdict_during_a_maintenance_window, pair_without_pacemaker,
      snapshot.maintenance_s = 60, expect(FAILS, "disk "))
+
+/* ---- Outage mode ---- */
+
+#define PAUSE "after a pause for fencing"
+
+static void ready(uint32_t count)
+{
+	nodes(count);
+	snapshot.outage.possible = cluster->freezes = true;
+}
+
+static void disk_fails_for_all(void)
+{
+	snapshot.master = 0;
+	snapshot.corosync.disk_failed = snapshot.corosync.members;
+	snapshot.outage.active = true;
+}
+
+static void pair_outage(void)
+{
+	ready(2);
+	disk_fails_for_all();
+}
+
+static void last_two_of_three(void)
+{
+	ready(3);
+	snapshot.node[2].up = false;
+	snapshot.corosync.members = cluster->nodes.online = N1 | N2;
+}
+
+CASE(pair_with_the_disk_needs_no_pause, NULL, ready(2), expect(SURVIVES, ALL), lacks(reply, PAUSE))
+CASE(pair_without_the_disk_survives_after_a_pause, pair_outage, expect(SURVIVES, ALL),
+     has(reply, "n1 or n2 keeps quorum with 2 of 3 votes, " PAUSE), lacks(reply, "freeze"),
+     cluster->freezes = false, expect(SURVIVES, ALL),
+     has(reply, PAUSE " (no-quorum-policy is not freeze)"))
+CASE(pair_without_the_disk_loses_quorum_while_fencing_is_suspended, pair_outage,
+     snapshot.suspension = STATUS_SUSPENDED_DISABLED, cluster->fencing_disabled = true,
+     expect(FAILS, "master disk "), has(reply, "would lose quorum if n1 or the network failed"))
+CASE(node_in_standby_may_win_the_race_of_a_pair, pair_outage, cluster->nodes.standby = N1,
+     expect(FAILS, "master disk "))
+CASE(pair_without_the_disk_is_not_expected_to_cast_the_vote, pair_outage,
+     snapshot.vote = QD_VOTE_WITHDRAWN, expect(SURVIVES, ALL), lacks(reply, "is not casting"),
+     snapshot.outage.stopped = N2, expect(SURVIVES, ALL), has(reply, "is not casting"))
+
+TEST(last_of_a_pair_survives_the_disk_only_with_news_of_its_peer)
+{
+	ready(2);
+	snapshot.node[1].up = false;
+	snapshot.corosync.members = cluster->nodes.online = N1;
+	expect(FAILS, "node network ");
+	snapshot.outage.stopped = N2;
+	expect(FAILS, "node disk network ");
+}
+
+CASE(last_node_of_three_takes_over_after_a_pause, last_two_of_three, expect(SURVIVES, ALL),
+     has(reply, "n1 keeps quorum with 3 of 5 votes, " PAUSE))
+CASE(last_two_of_three_need_outage_mode_to_survive_the_disk, last_two_of_three,
+     snapshot.outage.possible = false, expect(FAILS, "master node network "), lacks(reply, PAUSE))
+CASE(minority_has_no_vote_without_the_disk, last_two_of_three, disk_fails_for_all(),
+     expect(FAILS, "master disk "))
