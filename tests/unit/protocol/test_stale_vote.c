@@ -59,7 +59,7 @@ CASE(sync_answer_at_startup_is_withdrawal_if_slot_has_no_voting_mark, just_start
 /* A slot that cannot be read may hold a voting mark. */
 TEST(corosync_is_killed_at_startup_if_slot_that_may_hold_vote_is_unread, just_started)
 {
-	for (unsigned i = 0; i < 3; i++)
+	for (unsigned i = 0; i < 4; i++)
 		read_fails(QD_IO_LATE);
 	assert_int_equal(m.local_corosync_kills, 1);
 }

@@ -67,26 +67,42 @@ TEST(sync_answer_deadline_schedules_wake_up, follower)
 	assert_int_equal(m.cast, 0);
 }
 
-/* One slow storage path must not hold up the sync phase of the whole partition. */
-CASE(sync_answer_is_withdrawal_when_io_is_over_one_interval_late, follower,
-     (void)membership_unrecorded_by_master(), read_fails(QD_IO_LATE), read_fails(QD_IO_LATE),
-     is(requests(), 0), read_fails(QD_IO_LATE), is(m.cast, 0))
+static void io_is_late(unsigned ticks)
+{
+	while (ticks--)
+		read_fails(QD_IO_LATE);
+}
+
+/* One hung storage path must not hold up the sync phase of the whole partition. */
+CASE(sync_answer_is_withdrawal_when_node_reports_disk_failure, follower,
+     (void)membership_unrecorded_by_master(), io_is_late(3), is(requests(), 0),
+     is(m.liveness_msgs[1], 0), io_is_late(1), is(m.cast, 0), is(m.liveness_msgs[1], 1))
+
+/* The write of the new voting mark takes more than two intervals. */
+TEST(sync_answer_survives_one_slow_write, follower)
+{
+	membership_changes(2, 3);
+	tick_and_read();
+	io_is_late(2);
+	write_done(50);
+	immediate_cycle(60);
+	is(m.votes[0], 0);
+	is(m.cast, 1);
+	is(m.vote.vote.ring.seq, 2);
+}
 
 TEST(sync_answer_is_withdrawal_on_late_write_even_in_quorate_set, follower)
 {
 	membership_changes(2, 3);
-	tick_and_read();	/* this node is in the quorate set, and needs a new mark */
-	read_fails(QD_IO_LATE); /* but its write hangs */
-	read_fails(QD_IO_LATE);
-	read_fails(QD_IO_LATE);
+	tick_and_read(); /* this node is in the quorate set, and needs a new mark */
+	io_is_late(3);	 /* but its write hangs */
 	assert_int_equal(m.cast, 0);
 }
 
 TEST(sync_answer_of_master_is_withdrawal_when_io_is_late, master)
 {
 	membership_changes(2, 7);
-	for (unsigned i = 0; i < 3; i++)
-		read_fails(QD_IO_LATE);
+	io_is_late(4);
 	assert_int_equal(m.cast, 0);
 }
 
