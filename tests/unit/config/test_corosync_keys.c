@@ -98,6 +98,7 @@ static const struct row {
 	{ "quorumd", "watchdog_outside", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "fast_failover", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "outage_mode", { "0", "1" }, { "2", "maybe" } },
+	{ "quorumd", "fence_delay", { "1s", "5000ms" }, { "999ms", "never" } },
 	{ "quorumd",
 	  "uuid",
 	  { "0f3c2a10-5b6d-4e7f-8a9b-0c1d2e3f4a5b" },
@@ -284,9 +285,8 @@ TEST(obsolete_cman_attributes_are_unknown_keys)
 TEST(time_without_unit_is_rejected)
 {
 	static const char *const times[] = {
-		"quorum.device.qdisk.interval",
-		"quorum.device.qdisk.path_timeout",
-		"quorum.device.heuristics.interval_a",
+		"quorum.device.qdisk.interval",	      "quorum.device.qdisk.path_timeout",
+		"quorum.device.qdisk.fence_delay",    "quorum.device.heuristics.interval_a",
 		"quorum.device.heuristics.timeout_a",
 	};
 

@@ -190,9 +190,7 @@ TEST(liveness_msg_has_the_expected_wire_format, three)
 	assert_memory_equal(bytes, wanted, sizeof(wanted));
 }
 
-CASE(pair_claim_is_flag_4_in_the_wire_format, three, claims_after_promise(true, 1),
-     is(bytes[7], 1 | 2 | 4))
-CASE(liveness_msg_with_an_unknown_flag_is_ignored, three, put(2, &disk_failed, NOW), bytes[7] |= 8,
+CASE(liveness_msg_with_an_unknown_flag_is_ignored, three, put(2, &disk_failed, NOW), bytes[7] |= 2,
      assert_false(liveness_msg_receive(&node[1], 2, bytes, size, 0)))
 
 CASE(liveness_msg_of_another_version_is_ignored, three, put(2, &disk_failed, NOW), bytes[5] = 1,

@@ -11,6 +11,11 @@
 #include "daemon/control.h"
 #include "daemon/status_snapshot.h"
 
+/* The linker cannot replace this function, because the tests need others from its file. */
+static __typeof__(fence_helper_start) helper_start;
+#define fence_helper_start helper_start
+#include "daemon/fencing.c"
+
 enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
 static struct daemon d;
@@ -18,6 +23,8 @@ static struct qd_peer *const n2 = &d.engine.state.peer[1];
 static bool agent_runs, dropped, left_off;
 static unsigned agents_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
+static bool credited_first_hand;
+static uint64_t history_since_s; /* from when Pacemaker's history counts for the last operation */
 
 static uint64_t clock_ms = 100000;
 
@@ -35,7 +42,8 @@ void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pil
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
 		      enum qd_fence_result result, bool first_hand)
 {
-	(void)engine, (void)node_id, (void)result, (void)first_hand;
+	(void)engine, (void)node_id, (void)result;
+	credited_first_hand = first_hand;
 	credited = incarnation;
 }
 
@@ -43,6 +51,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 {
 	(void)f, (void)node_id;
 	left_off = seen->leave_off;
+	history_since_s = seen->since_s;
 	assert_false(agent_runs);
 	agent_runs = true;
 	agents_started++;
@@ -65,6 +74,15 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 {
 	(void)f, (void)node_id, (void)now_ms;
 	return true;
+}
+
+static int helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+			const struct fence_task *task, uint64_t now_ms)
+{
+	(void)runner, (void)task, (void)now_ms;
+	assert_string_equal(name, FENCE_TASK_PROBE_HISTORY);
+	helper->running = true;
+	return 0;
 }
 
 /* The remaining stubs only satisfy the linker. */
@@ -368,6 +386,87 @@ TEST(pacemakers_fencing_from_before_a_return_does_not_count, fenced_as_member)
 	membership(ALL);
 	is(d.fencing.heartbeats.heartbeat_s[1], 500);
 }
+
+/* ---- First-hand results ---- */
+
+static void later(void)
+{
+	clock_ms += 10000;
+	fencing_track_peers(&d, &d.engine.state, /* wall_s */ clock_ms / 1000);
+}
+
+/* n2 is the other node of a pair with outage mode. It has just left, and has not released n1. */
+static void news_needed(void)
+{
+	struct qd_state *s = &d.engine.state;
+
+	setup();
+	s->params.node_count = 2;
+	s->params.outage_mode = n2->heartbeat_seen = true;
+	n2->last_heartbeat_ms = clock_ms;
+	d.pacemaker.survey.state = SURVEY_RUNNING;
+	qd_guard_init(&s->guard, &s->params, clock_ms);
+	membership(N1_N2);
+	membership(N1);
+	qd_guard_observe_corosync(&s->guard, &s->params, &s->cs, clock_ms);
+	assert_true(qd_needs_first_hand_news(s, 2));
+}
+
+/* End the running read of Pacemaker's history. */
+static void history_shows(bool idle)
+{
+	struct fence_helper *helper = &d.fencing.history.helper;
+	char text[16];
+
+	assert_true(helper->running);
+	(void)snprintf(text, sizeof(text), "%u", idle ? (unsigned)FENCE_HISTORY_IDLE : 0);
+	helper->on_message(helper->arg, FENCE_MSG_RESULT, text);
+	helper->running = false;
+	later();
+}
+
+static void history_has_been_idle(void)
+{
+	news_needed();
+	history_shows(/* idle */ false);
+	history_shows(/* idle */ true);
+}
+
+/* Fence n2, and return the time from which a success in the history would have counted. */
+static uint64_t first_hand_since_s(void)
+{
+	fencing_request(&d, 2, n2->block.incarnation);
+	agent_ends(QD_FENCE_SUCCESS);
+	assert_true(credited_first_hand);
+	return history_since_s;
+}
+
+CASE(history_does_not_count_while_an_operation_is_pending, news_needed, history_shows(false),
+     history_shows(false), is(first_hand_since_s(), 0))
+CASE(history_counts_from_the_time_when_it_was_idle, history_has_been_idle,
+     assert_in_range(first_hand_since_s(), clock_ms / 1000 - 10, clock_ms / 1000))
+CASE(history_stops_counting_when_the_peer_returns, history_has_been_idle, membership(N1_N2),
+     membership(N1), is(first_hand_since_s(), 0))
+CASE(history_stops_counting_with_a_new_incarnation, history_has_been_idle, n2_restarts(0),
+     is(first_hand_since_s(), 0))
+CASE(read_of_the_history_that_began_before_a_return_does_not_count, news_needed, later(),
+     membership(N1_N2), membership(N1), history_shows(true), is(first_hand_since_s(), 0))
+
+TEST(operation_that_may_have_used_an_old_result_is_not_first_hand, news_needed)
+{
+	membership(N1_N2); /* so that the operation needs no first-hand news when it starts */
+	d.engine.state.guard.cs = d.engine.state.cs;
+	later();
+	fencing_request(&d, 2, FAILED_ONE);
+	assert_int_not_equal(history_since_s, 0);
+	agent_ends(QD_FENCE_SUCCESS);
+	is(credited, FAILED_ONE);
+	assert_false(credited_first_hand);
+}
+
+CASE(confirmation_is_first_hand_but_a_reported_success_is_not, news_needed,
+     replies("fence-done n2 5", "ok "), assert_false(credited_first_hand), n2->tick_known = true,
+     n2->missed = 99, replies("fence-ack n2", "ok "), assert_true(credited_first_hand))
 
 /* ---- Turning the node off, or rebooting it ---- */
 

@@ -153,3 +153,13 @@ TEST(pacemaker_limits_fencing_only_if_there_are_no_fence_methods, setup)
 	d.config.node[0].node_id = 2;
 	is(fencer_with(pacemaker), QD_FENCER_READY);
 }
+
+TEST(engine_learns_what_limits_outage_mode, setup)
+{
+	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING, .uses_watchdog = true });
+	assert_true(d.engine.fencing.relies_on_watchdog);
+	assert_false(d.engine.fencing.freezes);
+	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING, .cluster.freezes = true });
+	assert_false(d.engine.fencing.relies_on_watchdog);
+	assert_true(d.engine.fencing.freezes);
+}

@@ -71,6 +71,15 @@ static void stopping(void)
 	d.engine.state.stop.leaving = true;
 }
 
+static void ready_for_outage_mode(void)
+{
+	struct qd_state *s = &d.engine.state;
+
+	s->params = (struct qd_params){ .node_id = 1, .nodes = 3, .outage_mode = true };
+	qd_guard_init(&s->guard, &s->params, 0);
+	assert_true(qd_outage_mode_possible(s));
+}
+
 static bool exit_disarms(void)
 {
 	char magic = 0;
@@ -86,8 +95,8 @@ CASE(watchdog_stays_armed_after_an_error_exit, armed, is(exit_disarms(), false))
 CASE(watchdog_stays_armed_after_an_error_exit_during_a_shutdown, armed, machine_shuts_down = true,
      is(exit_disarms(), false))
 
-CASE(watchdog_stays_armed_after_an_error_exit_in_outage_mode, armed,
-     d.engine.state.outage.active = true, is(exit_disarms(), false))
+CASE(watchdog_stays_armed_after_an_error_exit_in_outage_mode, armed, ready_for_outage_mode(),
+     is(exit_disarms(), false))
 
 CASE(watchdog_stays_armed_if_the_shutdown_record_was_not_written, stopping,
      is(exit_disarms(), false))
@@ -100,8 +109,8 @@ CASE(watchdog_stays_armed_during_a_shutdown_with_poison_pill_fencing, stopping,
 CASE(watchdog_is_disarmed_after_the_shutdown_record, stopping, d.engine.state.stop.left_ms = 1,
      is(exit_disarms(), true))
 
-CASE(watchdog_is_disarmed_by_a_clean_stop_in_outage_mode, stopping,
-     d.engine.state.outage.active = true, is(exit_disarms(), true))
+CASE(watchdog_is_disarmed_by_a_clean_stop_in_outage_mode, stopping, ready_for_outage_mode(),
+     is(exit_disarms(), true))
 
 CASE(watchdog_is_disarmed_during_a_shutdown_with_other_fencing, stopping, machine_shuts_down = true,
      is(exit_disarms(), true))

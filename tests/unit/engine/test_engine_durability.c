@@ -86,3 +86,23 @@ TEST(heartbeat_is_durable_while_a_peer_misses_heartbeats, steady)
 	}
 	is(w.durable_writes[ME], 3);
 }
+
+/* ---- What outlives the daemon in memory ---- */
+
+static void pair(void)
+{
+	world(2, 512);
+}
+
+/* The next daemon may fence without the disk only if the peer has been a member since the boot. */
+TEST(next_daemon_remembers_that_the_peer_has_joined, pair)
+{
+	static _Atomic uint64_t memory;
+
+	qd_engine_set_memory(&engine, &memory);
+	assert_false(engine.state.guard.outage.joined);
+	cycle();
+	pair();
+	qd_engine_set_memory(&engine, &memory);
+	assert_true(engine.state.guard.outage.joined);
+}

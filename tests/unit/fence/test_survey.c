@@ -123,3 +123,20 @@ CASE(survey_reports_fencing_that_needs_quorum, setup, cib_write("", DEVICE_FOR("
      take(0, "", ""), assert_false(survey.needs_quorum),
      cib_write(NVPAIR("have-watchdog", "true"), ""), take(0, "", ""),
      assert_true(survey.needs_quorum))
+
+static bool uses_watchdog(const char *properties, const char *devices, int exit_status)
+{
+	cib_write(properties, devices);
+	take(exit_status, "", "");
+	return survey.uses_watchdog;
+}
+
+/* Outage mode must stay off while Pacemaker is stopped, because the peer's may be running. */
+TEST(survey_reports_fencing_that_relies_on_a_watchdog_even_if_pacemaker_is_stopped, setup)
+{
+	assert_false(uses_watchdog("", DEVICE_FOR("a", "n2"), 0));
+	assert_true(uses_watchdog(NVPAIR("have-watchdog", "true"), "", 102));
+	assert_true(uses_watchdog("", DEVICE("a", "fence_sbd", ""), 0));
+	assert_true(
+		uses_watchdog("", DEVICE("a", "fence_qdisk", NVPAIR("method", "poison_pill")), 0));
+}

@@ -301,3 +301,38 @@ TEST(outage_mode_is_enabled_by_default_if_all_nodes_have_power_fencing, two)
 
 CASE(outage_mode_needs_fencing, two, config.outage_mode = 1, config.fence = QD_FENCE_OFF,
      assert_rejected("outage_mode", "needs fencing"))
+
+static void assert_outage_mode(bool used, const char *obstacle)
+{
+	config.outage_mode = 1;
+	assert_accepted();
+	is(params.outage_mode, used);
+	if (!used)
+		assert_finding(QD_SEV_INFO, "Outage mode is not used", obstacle);
+}
+
+static void node_has_votes(uint32_t id, uint32_t votes)
+{
+	cs_config.expected_votes += votes - config.node[id - 1].votes;
+	config.node[id - 1].votes = cs_config.node[id - 1].votes = votes;
+}
+
+static void has_heuristic(void)
+{
+	config.heuristic[config.heuristic_count++] = (struct qd_heuristic){
+		.program = "true", .score = 1, .interval_ms = QD_UNSET, .tko = QD_UNSET
+	};
+}
+
+CASE(outage_mode_of_a_pair_needs_equal_votes, two, node_has_votes(1, 2),
+     assert_outage_mode(false, "different votes"), node_has_votes(2, 2),
+     assert_outage_mode(true, NULL))
+CASE(outage_mode_of_a_larger_cluster_needs_one_vote_per_node, three, assert_outage_mode(true, NULL),
+     node_has_votes(1, 2), node_has_votes(2, 2), node_has_votes(3, 2),
+     assert_outage_mode(false, "one vote"))
+CASE(outage_mode_of_a_larger_cluster_excludes_heuristics, three, has_heuristic(),
+     assert_outage_mode(false, "heuristics"))
+CASE(outage_mode_of_a_pair_allows_heuristics, two, has_heuristic(), assert_outage_mode(true, NULL))
+CASE(fence_delay_is_five_seconds_by_default, two, assert_accepted(),
+     is(params.fence_delay_ms, 5000), config.fence_delay_ms = 12000, assert_accepted(),
+     is(params.fence_delay_ms, 12000))

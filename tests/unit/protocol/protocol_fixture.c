@@ -280,6 +280,7 @@ static void step(enum qd_input_type event, uint64_t after_ms)
 	unsigned before = m.own_writes;
 
 	m.in.event = event;
+	m.in.tick = m.in.tick && event == QD_INPUT_CYCLE;
 	m.in.now_ms = m.tick_ms + after_ms;
 	m.in.wall_s = m.in.now_ms / 1000;
 	m.in.slots = m.slot;

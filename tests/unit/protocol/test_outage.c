@@ -1,0 +1,511 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Tests outage mode (qdiskd/protocol/outage.c): when a node announces it, when it votes on that
+ * basis, and when it fences. The vote guard's part is tested in tests/unit/guard. See
+ * qdisk-protocol(7), "Outage mode". */
+#include "protocol_scene.h"
+
+enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any wait but PROBE_LIMIT */
+enum { FENCE_DELAY = 5000, PROBE_PERIOD = 5000, PROBE_LIMIT = 60000 };
+
+#define self()	    (m.s.params.node_id)
+#define others()    (m.s.params.nodes & ~qd_bit(self()))
+#define other()	    qd_lowest(others()) /* the peer of a pair */
+#define announces() ((written()->ext.flags & QD_EXT_OUTAGE_MODE) != 0)
+#define is_ready()  qd_outage_mode_possible(&m.s)
+#define blockers()  qd_outage_blockers(&m.s)
+#define probes()    (m.s.outage.probe_id)
+
+static void assert_vote(int cast, enum qd_vote_reason reason)
+{
+	is(m.vote.vote.cast, cast);
+	is(m.s.vote.reason, reason);
+}
+
+/* ---- Scenes ---- */
+
+/* Start node `self_id` with outage_mode and a watchdog. The slots of its peers announce outage mode. */
+static void starts_as(uint32_t self_id, uint32_t nodes)
+{
+	struct qd_params p = params_of(self_id, nodes);
+
+	cluster_of(self_id, nodes);
+	p.outage_mode = p.watchdog = p.self_fence_on_timeout = true;
+	p.fence_delay_ms = FENCE_DELAY;
+	qd_state_init(&m.s, &p, INCARNATION, m.tick_ms);
+	m.in.fencing.freezes = true;
+	m.in.cs.daemons = m.in.cs.daemons_since_join = p.nodes;
+	peers_are(others(), QD_STATE_RUN);
+	for_each_node (id, others()) {
+		peer(id)->ext.flags = QD_EXT_OUTAGE_MODE;
+		peer(id)->ext.nodes = p.nodes;
+	}
+}
+
+/* Run until the node votes in a complete cluster, in which node 1 is master. */
+static void joins(void)
+{
+	m.acking = others();
+	if (self() != 1)
+		peer_is_master(1, m.s.params.nodes);
+	if (m.s.params.node_count == 2)
+		peer(other())->ext.releases = qd_incarnation_tag(INCARNATION);
+	cycles(LONG);
+	is(m.cast, 1);
+	reset_record();
+}
+
+static void runs_as(uint32_t self_id, uint32_t nodes)
+{
+	starts_as(self_id, nodes);
+	joins();
+}
+
+static void ticks_without_disk(unsigned ticks)
+{
+	while (ticks--)
+		read_fails(QD_IO_ERROR);
+}
+
+static void disk_fails_for_all(void)
+{
+	m.heartbeating = m.following = 0;
+	m.in.cs.disk_failed = others() & m.in.cs.members;
+	m.in.cs.disk_ok = 0;
+	ticks_without_disk(LONG);
+}
+
+static void members_are(qd_mask members)
+{
+	struct qd_corosync *cs = &m.in.cs;
+
+	cs->disk_failed &= members;
+	cs->disk_ok &= members;
+	cs->daemons = cs->daemons_since_join = members;
+	m.following &= members;
+	membership_changes(cs->ring.seq + 1, members);
+}
+
+static void is_alone(void)
+{
+	members_are(qd_bit(self()));
+}
+
+static void nodes_die(qd_mask nodes)
+{
+	m.heartbeating &= ~nodes;
+	members_are(m.in.cs.members & ~nodes);
+}
+
+static void outage_as(uint32_t self_id, uint32_t nodes)
+{
+	runs_as(self_id, nodes);
+	disk_fails_for_all();
+	assert_true(qd_in_outage_mode(&m.s));
+}
+
+static void pair(void)
+{
+	runs_as(1, 2);
+}
+
+static void trio(void)
+{
+	runs_as(2, 3);
+}
+
+static void pair_outage(void)
+{
+	outage_as(1, 2);
+}
+
+static void trio_outage(void)
+{
+	outage_as(2, 3);
+}
+
+/* Node 1 of a pair has lost first the disk, like its peer, and then the peer. */
+static void race(void)
+{
+	pair_outage();
+	is_alone();
+}
+
+/* Run ticks without the disk until the node starts to fence, and return how long that took. If
+ * `answers` is true, the fence device answers each probe within a tick. */
+static uint64_t time_until_fencing_ms(bool answers)
+{
+	const uint64_t start_ms = m.tick_ms;
+
+	for (m.fences = 0; !m.fences && m.tick_ms < start_ms + 2 * PROBE_LIMIT;) {
+		if (answers)
+			m.in.probe.device_answered_id = probes();
+		ticks_without_disk(1);
+	}
+	return m.fences ? m.tick_ms - start_ms : UINT64_MAX;
+}
+
+/* The probe, its answer and the end of the delay each take up to one tick. */
+#define fences_after(answers, ms) \
+	assert_in_range(time_until_fencing_ms(answers), (ms), (ms) + 3 * INTERVAL)
+#define never_fences() is(time_until_fencing_ms(/* answers */ true), UINT64_MAX)
+
+static void is_fencing(void)
+{
+	race();
+	fences_after(true, TOKEN / 2);
+}
+
+static void fencing_succeeds(uint32_t id, bool first_hand)
+{
+	m.in.first_hand = first_hand;
+	fencing_ends(id, m.fenced_incarnation, QD_FENCE_SUCCESS);
+}
+
+static void has_won(void)
+{
+	is_fencing();
+	fencing_succeeds(2, /* first_hand */ true);
+}
+
+static void requests_fencing(uint32_t id)
+{
+	m.in.fenced_node = id;
+	event(QD_INPUT_FENCE_REQUEST, 60);
+}
+
+/* ---- The announcement ---- */
+
+CASE(one_of_pair_announces_in_its_first_block, NULL, starts_as(1, 2), cycle(),
+     is(announces(), true), cycle(), is(is_ready(), true))
+
+TEST(node_of_larger_cluster_announces_only_under_a_grant)
+{
+	starts_as(2, 3);
+	cycles(2);
+	is(announces(), false);
+	is(is_ready(), false);
+	joins();
+	is(announces(), true);
+	is(is_ready(), true);
+}
+
+CASE(announcement_ends_if_pacemaker_relies_on_watchdog, pair,
+     m.in.fencing.relies_on_watchdog = true, cycle(), is(announces(), false), is(is_ready(), false),
+     m.in.fencing.relies_on_watchdog = false, cycles(2), is(is_ready(), true))
+CASE(announcement_ends_with_the_setting, trio, m.s.params.outage_mode = false, cycle(),
+     is(announces(), false))
+CASE(announcement_survives_the_loss_of_corosync, trio, m.in.cs.connected = false, cycle(),
+     is(announces(), true))
+
+/* Otherwise the last node would stop its services until it has fenced the second. */
+CASE(smallest_majority_announces_only_if_pacemaker_freezes, trio, nodes_die(4), cycles(LONG),
+     is(announces(), true), m.in.fencing.freezes = false, cycles(2), is(announces(), false))
+CASE(larger_majority_announces_whatever_the_policy, trio, m.in.fencing.freezes = false, cycles(2),
+     is(announces(), true))
+CASE(minority_announces_while_a_flagged_majority_may_exist, trio, is_alone(), cycles(2),
+     is(announces(), true), peer(3)->ext.flags = 0, cycles(2), is(announces(), false))
+
+static void shuts_down(void)
+{
+	event(QD_INPUT_STOP, 60);
+	for (unsigned i = 0; i < LONG && !(written()->ext.flags & QD_EXT_LEAVING); i++)
+		cycle();
+	assert_true(written()->ext.flags & QD_EXT_LEAVING);
+}
+
+CASE(shutdown_record_of_pair_keeps_the_flag, pair, shuts_down(), is(announces(), true))
+CASE(shutdown_record_of_larger_cluster_drops_the_flag, trio, shuts_down(), is(announces(), false))
+
+/* ---- Entering and leaving outage mode ---- */
+
+CASE(outage_mode_is_logged_once, trio_outage, is(m.logged[QD_LOGMSG_OUTAGE], 1),
+     is(m.logged[QD_LOGMSG_OUTAGE_OVER], 0))
+CASE(outage_mode_needs_a_report_from_every_daemon, trio, m.in.cs.disk_failed = 1,
+     ticks_without_disk(LONG), is(qd_in_outage_mode(&m.s), false), m.in.cs.daemons = 3,
+     ticks_without_disk(1), is(qd_in_outage_mode(&m.s), true))
+CASE(outage_mode_needs_quorum, trio, is_alone(), disk_fails_for_all(),
+     is(qd_in_outage_mode(&m.s), false))
+CASE(outage_mode_does_not_begin_before_the_heartbeat_has_lapsed, trio, m.in.cs.disk_failed = 5,
+     ticks_without_disk(TKO - 3), is(m.liveness_msg.disk_failed, true),
+     is(qd_in_outage_mode(&m.s), false))
+CASE(outage_mode_outlasts_the_reports, trio_outage, m.in.cs.disk_failed = 0, members_are(7),
+     ticks_without_disk(1), is(qd_in_outage_mode(&m.s), true))
+CASE(outage_mode_ends_when_a_member_has_the_disk, trio_outage, m.in.cs.disk_ok = 1,
+     ticks_without_disk(1), is(qd_in_outage_mode(&m.s), false),
+     is(m.logged[QD_LOGMSG_OUTAGE_OVER], 1))
+
+TEST(outage_mode_ends_without_a_withdrawal_when_the_disk_returns, trio_outage)
+{
+	m.in.cs.disk_failed = 0;
+	m.heartbeating = m.following = others();
+	cycles(2);
+	is(qd_in_outage_mode(&m.s), false);
+	assert_vote(1, QD_REASON_UNCONTESTED);
+	cycles(LONG);
+	assert_int_not_equal(m.s.vote.reason, QD_REASON_UNCONTESTED);
+	is(m.votes[0], 0);
+}
+
+/* ---- The vote ---- */
+
+CASE(majority_renews_the_vote_at_each_tick, trio_outage, is(m.votes[0], 0), reset_record(),
+     ticks_without_disk(3), alarm_at(50), is(m.votes[1], 3), assert_vote(1, QD_REASON_OUTAGE))
+CASE(majority_casts_at_once_in_a_new_membership, trio_outage, members_are(6),
+     is(m.vote.vote.ring.seq, m.in.cs.ring.seq), is(m.votes[0], 0))
+CASE(majority_leaves_fencing_to_pacemaker, trio_outage, members_are(6), never_fences())
+CASE(minority_withdraws_and_does_not_fence, trio_outage, is_alone(), is(m.vote.vote.cast, false),
+     never_fences(), is(m.vote.vote.cast, false))
+CASE(half_does_not_vote_without_the_disk, NULL, outage_as(2, 4), members_are(3),
+     is(m.vote.vote.cast, false), never_fences())
+CASE(stopping_node_withdraws, trio_outage, event(QD_INPUT_STOP, 60), is(m.cast, 0))
+CASE(disabled_vote_is_not_cast, trio_outage, m.s.params.vote_disabled = true, ticks_without_disk(1),
+     assert_vote(0, QD_REASON_VOTE_DISABLED))
+CASE(majority_withdraws_if_pacemaker_relies_on_watchdog, trio_outage,
+     m.in.fencing.relies_on_watchdog = true, ticks_without_disk(1), is(m.cast, 0))
+CASE(majority_waits_for_peer_with_smaller_quorum, trio, peer(3)->ext.quorum = 1, cycle(),
+     disk_fails_for_all(), members_are(3), ticks_without_disk(2), is(m.vote.vote.cast, false))
+CASE(node_that_starts_during_an_outage_does_not_vote, NULL, starts_as(2, 3), disk_fails_for_all(),
+     is(m.votes[1], 0))
+CASE(complete_pair_is_quorate_without_the_vote, pair_outage, is(m.vote.vote.cast, false),
+     is(m.in.cs.quorate, true), never_fences())
+
+/* ---- News of the peer of a pair ---- */
+
+CASE(one_of_pair_waits_for_news, is_fencing, ticks_without_disk(LONG), is(m.fences, 1),
+     assert_vote(0, QD_REASON_OUTAGE_BLOCKED), is(qd_peer_awaited(&m.s, 2), true))
+CASE(first_hand_fencing_gives_the_vote, has_won, assert_vote(1, QD_REASON_OUTAGE), reset_record(),
+     never_fences(), is(m.votes[0], 0), is(m.self_fence, -1), is(qd_peer_awaited(&m.s, 2), false))
+
+TEST(fencing_that_is_not_first_hand_is_repeated, is_fencing)
+{
+	fencing_succeeds(2, /* first_hand */ false);
+	fences_after(true, 1000 + TOKEN / 2);
+	is(m.vote.vote.cast, false);
+	fencing_succeeds(2, /* first_hand */ true);
+	assert_vote(1, QD_REASON_OUTAGE);
+}
+
+CASE(fabric_fencing_gives_no_vote_and_is_not_repeated, is_fencing, m.in.first_hand = true,
+     fencing_ends(2, m.fenced_incarnation, QD_FENCE_FABRIC), never_fences(),
+     is(m.vote.vote.cast, false))
+
+TEST(clean_exit_of_the_peer_gives_the_vote_without_fencing, pair_outage)
+{
+	m.in.cs.round_trip_sent_ms = m.tick_ms;
+	ticks_without_disk(1);
+	m.in.cs.left = qd_bit(2);
+	ticks_without_disk(1);
+	is_alone();
+	assert_vote(1, QD_REASON_OUTAGE);
+	never_fences();
+}
+
+TEST(peer_that_has_rejoined_must_be_fenced_again, has_won)
+{
+	members_are(3);
+	ticks_without_disk(1);
+	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_ALLOWED);
+	is_alone();
+	is(m.vote.vote.cast, false);
+	fences_after(true, TOKEN / 2);
+}
+
+CASE(winner_keeps_the_vote_when_the_disk_returns, has_won, reset_record(), cycles(LONG),
+     is(m.votes[0], 0), is(m.s.role, QD_STATE_MASTER), is(m.fences, 0))
+
+/* ---- The race of a pair ---- */
+
+CASE(lower_id_fences_half_a_token_after_the_answer, is_fencing, is(m.fenced, 2),
+     is(m.logged[QD_LOGMSG_OUTAGE_RACE], 1), is(probes(), 1))
+CASE(higher_id_fences_one_delay_later, NULL, outage_as(2, 2), is_alone(),
+     fences_after(true, TOKEN / 2 + FENCE_DELAY))
+
+static void loses_the_disk_alone(uint32_t self_id)
+{
+	runs_as(self_id, 2);
+	m.in.cs.disk_ok = others();
+	ticks_without_disk(LONG);
+}
+
+CASE(lower_id_goes_last_if_the_peer_has_kept_the_disk, NULL, loses_the_disk_alone(1), is_alone(),
+     fences_after(true, TOKEN / 2 + 2 * FENCE_DELAY))
+CASE(higher_id_keeps_its_turn_if_the_peer_has_kept_the_disk, NULL, loses_the_disk_alone(2),
+     is_alone(), fences_after(true, TOKEN / 2 + FENCE_DELAY))
+CASE(lower_id_goes_first_again_once_the_peer_has_lost_the_disk_too, NULL, loses_the_disk_alone(1),
+     disk_fails_for_all(), is_alone(), fences_after(true, TOKEN / 2))
+
+CASE(silent_device_is_probed_periodically, race, ticks_without_disk(3 * PROBE_PERIOD / INTERVAL),
+     is(probes(), 3), is(m.fences, 0))
+CASE(late_answer_gives_corosync_the_time_to_merge, race, ticks_without_disk(TOKEN / INTERVAL),
+     fences_after(true, TOKEN / 2 + TOKEN + CONSENSUS))
+CASE(silent_device_is_tried_in_the_end, race,
+     fences_after(false, PROBE_LIMIT + TOKEN / 2 + TOKEN + CONSENSUS))
+
+/* The device has answered, and the peer returns just before it would be fenced. */
+static void race_is_called_off(void)
+{
+	race();
+	ticks_without_disk(1);
+	m.in.probe.device_answered_id = probes();
+	ticks_without_disk(TOKEN / 2 / INTERVAL);
+	is(m.logged[QD_LOGMSG_OUTAGE_RACE], 1);
+	members_are(3);
+}
+
+CASE(race_ends_when_the_peer_returns, race_is_called_off, is(m.fences, 0), never_fences())
+CASE(answer_from_an_earlier_race_does_not_count, race_is_called_off, ticks_without_disk(1),
+     is_alone(), ticks_without_disk(LONG), is(m.fences, 0))
+CASE(race_begins_again_after_a_failed_attempt, is_fencing,
+     fencing_ends(2, m.fenced_incarnation, QD_FENCE_FAILED), fences_after(true, 1000 + TOKEN / 2),
+     is(probes(), 2))
+CASE(race_needs_a_fencer, race, m.in.fencing.fencer = QD_FENCER_STOPPED, never_fences(),
+     is(m.vote.vote.cast, false))
+CASE(race_needs_a_fencer_that_works_without_quorum, race,
+     m.in.fencing.fencer = QD_FENCER_NEEDS_QUORUM, never_fences())
+CASE(race_waits_while_fencing_is_suspended, race, m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS,
+     never_fences(), is(probes(), 0))
+CASE(race_does_not_run_if_pacemaker_relies_on_watchdog, race,
+     m.s.params.self_fence_on_timeout = false, m.in.fencing.relies_on_watchdog = true,
+     never_fences())
+
+static void boots_alone_without_disk(void)
+{
+	starts_as(1, 2);
+	set_membership(2, 1);
+	m.in.cs.daemons = m.in.cs.daemons_since_join = 1;
+	disk_fails_for_all();
+}
+
+CASE(peer_that_was_never_a_member_is_not_fenced, boots_alone_without_disk, never_fences(),
+     assert_vote(0, QD_REASON_OUTAGE_BLOCKED), is(m.logged[QD_LOGMSG_OUTAGE_WAITS], 1))
+CASE(node_that_has_never_read_the_disk_can_win_the_race, boots_alone_without_disk, members_are(3),
+     is_alone(), fences_after(true, TOKEN / 2), fencing_succeeds(2, /* first_hand */ true),
+     assert_vote(1, QD_REASON_OUTAGE))
+CASE(node_that_has_never_read_the_disk_stops_at_once, boots_alone_without_disk,
+     event(QD_INPUT_STOP, 60), ticks_without_disk(3), is(m.exit, 0))
+
+/* ---- Requests to fence ---- */
+
+CASE(quorate_node_serves_a_request_without_a_master, trio_outage, members_are(6),
+     requests_fencing(1), ticks_without_disk(1), is(m.fenced, 1),
+     fencing_succeeds(1, /* first_hand */ true),
+     is(qd_fence_check(&m.s, 1, false), QD_FENCE_STATUS_DONE))
+CASE(inquorate_node_refuses_a_request, trio_outage, is_alone(),
+     is(qd_fence_check(&m.s, 1, false), QD_FENCE_STATUS_NO_QUORUM))
+
+/* ---- The watchdog ---- */
+
+CASE(watchdog_is_petted_while_only_the_disk_is_missing, NULL, loses_the_disk_alone(2),
+     reset_record(), ticks_without_disk(1), alarm_at(50), is(m.pets, 2), is(m.s.finished, false))
+CASE(node_that_is_not_ready_self_fences_without_the_disk, pair,
+     m.in.fencing.relies_on_watchdog = true, ticks_without_disk(LONG),
+     is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
+CASE(watchdog_may_be_disarmed_without_a_shutdown_record, pair_outage,
+     is(qd_may_disarm(&m.s), false), event(QD_INPUT_STOP, 60), ticks_without_disk(3),
+     is(qd_may_disarm(&m.s), true))
+
+/* ---- With the disk: one of a pair ---- */
+
+CASE(block_releases_the_running_peer, pair,
+     is(written()->ext.releases, qd_incarnation_tag(PEER_INCARNATION(2))))
+CASE(released_node_takes_over_through_the_disk, pair, m.in.fencing.fencer = QD_FENCER_STOPPED,
+     nodes_die(2), cycles(LONG), is(m.votes[0], 0), is(m.cast, 1))
+
+/* Node 1 starts with the disk, on which its peer is silent. */
+static void boots_alone(void)
+{
+	starts_as(1, 2);
+	m.heartbeating = m.following = 0;
+	set_membership(2, 1);
+}
+
+TEST(unreleased_node_fences_its_silent_peer_before_it_votes, boots_alone)
+{
+	cycles(VOTE_LIFETIME / INTERVAL);
+	is(m.fences, 0);
+	cycles(LONG);
+	is(m.fences, 1);
+	is(m.votes[1], 0);
+	assert_vote(0, QD_REASON_OUTAGE_BLOCKED);
+	is(m.logged[QD_LOGMSG_OUTAGE_WAITS], 1);
+	fencing_succeeds(2, /* first_hand */ true);
+	is(m.cast, 1);
+}
+
+CASE(unreleased_node_does_not_trust_a_shutdown_record, boots_alone, peer(2)->state = QD_STATE_NONE,
+     peer(2)->ext.flags |= QD_EXT_LEAVING, cycles(LONG), is(m.votes[1], 0), is(m.fenced, 2))
+CASE(unreleased_node_fences_again_if_the_result_is_not_first_hand, boots_alone, cycles(LONG),
+     fencing_succeeds(2, /* first_hand */ false), cycles(LONG), is(m.fences, 2), is(m.votes[1], 0))
+CASE(unreleased_node_never_votes_without_a_fencer, boots_alone,
+     m.in.fencing.fencer = QD_FENCER_STOPPED, cycles(3 * LONG), is(m.fences, 0), is(m.votes[1], 0),
+     is(qd_may_remove(&m.s, 2), false))
+CASE(unreleased_node_does_not_fence_a_peer_that_writes, boots_alone, m.heartbeating = 2,
+     peer_ring(2, 2, 2), cycles(LONG), is(m.fences, 0), is(m.votes[1], 0))
+
+/* ---- With the disk: a minority ---- */
+
+TEST(minority_fences_a_silent_majority_after_a_delay, trio)
+{
+	nodes_die(5);
+	cycles(VOTE_LIFETIME / INTERVAL);
+	is(m.fences, 0);
+	cycles(LONG);
+	is(m.fenced, 5);
+	assert_vote(0, QD_REASON_OUTAGE_BLOCKED);
+	fencing_ends(1, PEER_INCARNATION(1), QD_FENCE_SUCCESS);
+	cycles(LONG);
+	is(m.votes[1], 0);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	cycles(LONG);
+	is(m.cast, 1);
+}
+
+CASE(minority_does_not_fence_while_a_blocker_writes, trio, m.heartbeating = 4, is_alone(),
+     cycles(LONG), is(m.fences, 0), is(m.vote.vote.cast, false))
+CASE(minority_does_not_fence_if_the_vote_would_not_make_it_quorate, trio, m.s.params.votes = 1,
+     nodes_die(5), cycles(LONG), is(m.fences, 0))
+
+TEST(last_node_of_three_fences_the_second_before_it_votes)
+{
+	runs_as(1, 3);
+	nodes_die(4);
+	cycles(LONG);
+	fencing_succeeds(3, /* first_hand */ true);
+	cycles(2);
+	is(m.votes[0], 0);
+	reset_record();
+	nodes_die(2);
+	cycles(VOTE_LIFETIME / INTERVAL);
+	is(blockers(), 2);
+	is(m.fenced, 2);
+	is(m.votes[1], 0);
+	fencing_succeeds(2, /* first_hand */ true);
+	cycles(TKO);
+	is(m.cast, 1);
+	is(announces(), false);
+}
+
+CASE(half_votes_through_the_disk, NULL, runs_as(1, 4), nodes_die(12), cycles(LONG),
+     is(blockers(), 0), is(m.cast, 1))
+
+static void assert_bars(qd_mask members, bool barred)
+{
+	is(outage_bars_partition(&m.s, members), barred);
+}
+
+CASE(partition_against_a_running_majority_is_ranked_last, trio, assert_bars(1, true),
+     assert_bars(3, false), stop_heartbeats(3, LONG), assert_bars(1, false))
+
+/* ---- The vote of the previous daemon ---- */
+
+/* Node 2 starts alone, and corosync still reports quorum. */
+static void starts_quorate(void)
+{
+	cluster_of(2, 3);
+	alone_and_quorate();
+}
+
+CASE(startup_on_fresh_disk_assumes_vote_through_old_disk, starts_quorate, own()->incarnation = 0,
+     cycles(2), is(has_voting_mark(), true))
+CASE(startup_assumes_previous_daemon_was_in_outage_mode, starts_quorate,
+     own()->ext.flags = QD_EXT_OUTAGE_MODE, cycles(2), is(has_voting_mark(), true))
