@@ -79,7 +79,13 @@ void fencing_confirmed(struct daemon *d, uint32_t node_id)
 
 static bool history_is_first_hand(const struct history_watch *w)
 {
-	return w->idle_ms > w->returned_ms;
+	return w->idle_ms > w->returned_ms && w->idle_s;
+}
+
+static void history_was_idle(struct history_watch *w, uint64_t idle_ms)
+{
+	w->idle_ms = idle_ms;
+	w->idle_s = 0;
 }
 
 static void on_history_message(void *arg, enum fence_msg kind, const char *text)
@@ -87,7 +93,7 @@ static void on_history_message(void *arg, enum fence_msg kind, const char *text)
 	struct history_watch *w = arg;
 
 	if (kind == FENCE_MSG_RESULT && (strtoul(text, NULL, 10) & FENCE_HISTORY_IDLE))
-		w->idle_ms = w->read_ms;
+		history_was_idle(w, w->read_ms);
 }
 
 static void on_history_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -111,7 +117,7 @@ static void history_read_start(struct daemon *d, uint32_t id, uint64_t now_ms)
 }
 
 /* Notice each return of the peer of a pair, and then read the history until no operation is pending. */
-static void history_watch(struct daemon *d, const struct qd_state *s, uint32_t id)
+static void history_watch(struct daemon *d, const struct qd_state *s, uint32_t id, uint64_t wall_s)
 {
 	struct history_watch *w = &d->fencing.history;
 	const enum survey_state pacemaker = d->pacemaker.survey.state;
@@ -121,10 +127,12 @@ static void history_watch(struct daemon *d, const struct qd_state *s, uint32_t i
 		w->returned_ms = now_ms;
 	w->incarnation = s->peer[id - 1].block.incarnation;
 	w->returned_ms = MAX(w->returned_ms, d->fencing.returns.present_ms[id - 1]);
+	if (w->idle_ms && !w->idle_s)
+		w->idle_s = MAX(wall_s, d->fencing.heartbeats.latest_s) + 1;
 	if (history_is_first_hand(w) || w->helper.running)
 		return;
 	if (pacemaker == SURVEY_ABSENT || pacemaker == SURVEY_STOPPED)
-		w->idle_ms = now_ms; /* a fencer that does not run has no operation */
+		history_was_idle(w, now_ms); /* a fencer that does not run has no operation */
 	else if (now_ms >= w->read_ms + HISTORY_PERIOD_MS)
 		history_read_start(d, id, now_ms);
 }
@@ -132,10 +140,12 @@ static void history_watch(struct daemon *d, const struct qd_state *s, uint32_t i
 /* Return the time from which a success in Pacemaker's history counts, or 0 if none does. */
 static uint64_t history_counts_from_s(const struct daemon *d, uint32_t id)
 {
-	if (qd_needs_first_hand_news(&d->engine.state, id) &&
-	    !history_is_first_hand(&d->fencing.history))
-		return 0;
-	return d->fencing.heartbeats.heartbeat_s[id - 1];
+	const uint64_t alive_s = d->fencing.heartbeats.heartbeat_s[id - 1];
+
+	/* An operation that was pending at the peer's return has ended before the history was idle. */
+	if (alive_s && history_is_first_hand(&d->fencing.history))
+		return MAX(alive_s, d->fencing.history.idle_s);
+	return qd_needs_first_hand_news(&d->engine.state, id) ? 0 : alive_s;
 }
 
 /* ---- Operations ---- */
@@ -276,12 +286,7 @@ static uint64_t last_alive_ms(const struct daemon *d, const struct qd_state *s, 
 		alive_ms = m->last_traffic_ms;
 
 	/* The peer may also have returned without qdiskd. */
-	alive_ms = alive_ms ? MAX(alive_ms, d->fencing.returns.present_ms[id - 1]) : 0;
-
-	/* An operation that was pending at the peer's return has ended before the history was idle. */
-	if (alive_ms && history_is_first_hand(&d->fencing.history))
-		alive_ms = MAX(alive_ms, d->fencing.history.idle_ms);
-	return alive_ms;
+	return alive_ms ? MAX(alive_ms, d->fencing.returns.present_ms[id - 1]) : 0;
 }
 
 void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
@@ -291,7 +296,7 @@ void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_
 		const struct qd_peer *m = &state->peer[id - 1];
 
 		if (state->params.outage_mode && state->params.node_count == 2)
-			history_watch(d, state, id);
+			history_watch(d, state, id, wall_s);
 		fence_heartbeats_record(&d->fencing.heartbeats, id, last_alive_ms(d, state, id));
 		request_expire(d, id, m);
 		operation_expire(d, state, id);

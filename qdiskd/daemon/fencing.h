@@ -49,6 +49,9 @@ struct history_watch {
 		returned_ms; /* when the peer last joined or began an incarnation, as noticed here */
 	uint64_t read_ms;    /* when the last read of the history began */
 	uint64_t idle_ms;    /* the same, for the last read that showed no pending operation */
+	/* The first second of the wall clock that began after that read had ended; 0 until it is known.
+	 * The history has whole seconds, so an earlier entry may be from before the read. */
+	uint64_t idle_s;
 };
 
 /** The daemon's record of fencing. Arrays are at [node ID - 1]. All zero is the initial state. */

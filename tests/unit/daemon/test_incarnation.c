@@ -401,6 +401,7 @@ static void news_needed(void)
 	struct qd_state *s = &d.engine.state;
 
 	setup();
+	later();
 	s->params.node_count = 2;
 	s->params.outage_mode = n2->heartbeat_seen = true;
 	n2->last_heartbeat_ms = clock_ms;
@@ -443,8 +444,8 @@ static uint64_t first_hand_since_s(void)
 
 CASE(history_does_not_count_while_an_operation_is_pending, news_needed, history_shows(false),
      history_shows(false), is(first_hand_since_s(), 0))
-CASE(history_counts_from_the_time_when_it_was_idle, history_has_been_idle,
-     assert_in_range(first_hand_since_s(), clock_ms / 1000 - 10, clock_ms / 1000))
+CASE(history_counts_only_after_the_second_in_which_it_was_idle, history_has_been_idle,
+     is(first_hand_since_s(), clock_ms / 1000 + 1))
 CASE(history_stops_counting_when_the_peer_returns, history_has_been_idle, membership(N1_N2),
      membership(N1), is(first_hand_since_s(), 0))
 CASE(history_stops_counting_with_a_new_incarnation, history_has_been_idle, n2_restarts(0),
