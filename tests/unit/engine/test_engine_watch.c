@@ -171,7 +171,8 @@ TEST(eviction_notice_preserves_the_latencies_of_the_evicted_node, following)
 	}
 	assert_int_equal(engine.own_notices, qd_bit(1));
 	l = qd_block_latencies(w.disk + SLOT);
-	assert_memory_equal(&l, &of_one, sizeof(l));
+	assert_memory_equal(&l.read, &of_one.read, sizeof(l.read));
+	assert_memory_equal(&l.write_ever, &of_one.write_ever, sizeof(l.write_ever));
 }
 
 /* ---- Requests for a coordinated restart, in this node's block and in those of its peers ---- */
