@@ -84,7 +84,9 @@ static void check_vote(const struct qd_action *a, const struct qd_action *b)
 	if (!a->vote.cast)
 		return;
 	MUST(qd_ring_id_equal(a->vote.ring, in.cs.ring));
-	MUST(qd_guard_granted(&plain.state.guard, in.now_ms) || plain.state.outage.active);
+	MUST(qd_guard_granted(&plain.state.guard, in.now_ms) ||
+	     qd_guard_outage_grant(&plain.state.guard, &params));
+	MUST(!qd_outage_blockers(&plain.state));
 }
 
 static void check_logmsg(const struct qd_logmsg *a, const struct qd_logmsg *b)
@@ -194,6 +196,7 @@ static void fenced(struct fuzz *f)
 	in.event = QD_INPUT_FENCE_RESULT;
 	in.fenced_node = 1 + fuzz_u8(f) % QD_NODE_MAX;
 	in.fenced_incarnation = plain.state.peer[in.fenced_node - 1].evicted_incarnation;
+	in.first_hand = in.score;
 	in.fenced = (enum qd_fence_result)(1 + fuzz_u8(f) % 3);
 	if (plain.state.peer[in.fenced_node - 1].fencing)
 		both_step();
@@ -216,6 +219,7 @@ static void step(struct fuzz *f)
 		break;
 	case 4:
 		in.now_ms += fuzz_u8(f) * 8u;
+		in.probe.device_answered_id = plain.state.outage.probe_id;
 		in.event = QD_INPUT_TIMER;
 		both_step();
 		break;
@@ -231,9 +235,13 @@ static void step(struct fuzz *f)
 
 static void begin(struct fuzz *f)
 {
+	const qd_mask nodes = fuzz_u64(f);
+
 	params = (struct qd_params){
 		.node_id = LOCAL_ID,
-		.nodes = fuzz_u64(f) | qd_bit(LOCAL_ID),
+		.nodes = nodes | qd_bit(LOCAL_ID),
+		.outage_mode = !qd_has(nodes, LOCAL_ID), /* that bit has no other use */
+		.fence_delay_ms = 1000,
 		.votes = 1,
 		.timings = { .interval_ms = INTERVAL_MS,
 			     .tko = TKO,
