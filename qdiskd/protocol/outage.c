@@ -57,9 +57,12 @@ static bool announces_majority(const struct qd_state *s, const struct qd_input *
 	if (!qd_guard_granted(&s->guard, in->now_ms))
 		return s->guard.outage.announced;
 
-	/* If the next failure leaves a minority, that has no quorum until it has fenced the node. The
-	 * services must not stop meanwhile. */
-	return in->fencing.freezes || !is_majority(s, ~one_less);
+	if (in->fencing.freezes || !is_majority(s, ~one_less))
+		return true;
+
+	/* The next failure would leave a minority, which has no quorum until it has fenced the node, and
+	 * Pacemaker would stop the services meanwhile. So give up the flag once the vote does not need it. */
+	return s->guard.outage.announced && s->vote.reason != QD_REASON_IN_QUORATE_SET;
 }
 
 /* The shutdown record of one of a pair keeps the flag, because its next daemon may start without the

@@ -10,7 +10,7 @@ static struct sim_setup setup_of(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_default_times(nodes);
 
-	s.outage_mode = s.watchdog = s.master_wins = true;
+	s.outage_mode = s.freezes = s.watchdog = s.master_wins = true;
 	return s;
 }
 
@@ -67,34 +67,252 @@ static uint32_t fence_count(const struct sim_world *w)
 	return sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0);
 }
 
-SCENARIO(survivors_stay_quorate_when_a_node_dies_during_an_outage)
+static bool none_is_quorate(const struct sim_world *w, sim_set machines)
 {
-	static const uint32_t nodes[] = { 2, 3, 3, 5 }, dies[] = { 1, 0, 2, 0 };
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (machines >> i & 1 && sim_all_quorate(w, 1u << i))
+			return false;
+	}
+	return true;
+}
 
-	for (uint32_t k = 0; k < 8; k++) {
-		outage(w, nodes[k / 2]);
-		w->setup.fence_ok_per_mille = k % 2 * 1000;
-		sim_power_off(w, &w->node[dies[k / 2]], "dies");
-		stay_quorate_past_outage(w, (1u << nodes[k / 2]) - 1 - (1u << dies[k / 2]));
+/* Wait until corosync has dropped the peer, and the machine has then regained quorum. */
+static void takes_over(struct sim_world *w, uint32_t index)
+{
+	const struct sim_node *n = &w->node[index];
+
+	AWAIT(n->co.reported_view == qd_bit(n->id) && n->co.reported_quorate, 10000);
+}
+
+static void reboot(struct sim_world *w, struct sim_node *n)
+{
+	sim_power_off(w, n, "is switched off and on");
+	sim_boot(w, n);
+}
+
+/* ---- A pair ---- */
+
+SCENARIO(survivor_of_a_pair_fences_once_and_takes_over_without_the_disk)
+{
+	for (uint32_t k = 0; k < 4; k++) {
+		const uint32_t survivor = k % 2;
+
+		/* The disk fails before the peer, or at the same moment. */
+		if (k / 2)
+			outage(w, 2);
+		else
+			cluster_runs(w, 2);
+		disk_is_with(w, 0);
+		sim_power_off(w, &w->node[!survivor], "dies");
+		takes_over(w, survivor);
+		stay_quorate_past_outage(w, 1u << survivor);
+		EXPECT(fence_count(w) == 1, "the peer is not fenced, or not once");
 	}
 }
 
-SCENARIO(master_of_a_pair_fences_first_in_a_split_during_an_outage)
+SCENARIO(survivor_of_a_pair_has_no_vote_without_the_disk_until_its_fencing_is_first_hand)
+{
+	outage(w, 2);
+	w->setup.fence_ok_per_mille = 0;
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_pass(w, 60 * SECOND);
+	EXPECT(fence_count(w) > 1 && none_is_quorate(w, 1), "a failed fencing gives the vote");
+
+	w->setup.fence_ok_per_mille = w->setup.second_hand_per_mille = 1000;
+	AWAIT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 2, 0), 10000);
+	w->setup.second_hand_per_mille = 0;
+	sim_stage_pass(w, SECOND);
+	EXPECT(none_is_quorate(w, 1), "an operation that is not first-hand gives the vote");
+	takes_over(w, 0);
+}
+
+SCENARIO(lower_node_id_fences_first_in_a_split_during_an_outage)
 {
 	outage(w, 2);
 	sim_stage_networks(w, "ab");
+	takes_over(w, 0);
 	stay_quorate_past_outage(w, 1);
 	EXPECT(!w->node[1].on && fence_count(w) == 1, "the loser is not fenced, or not once");
 	EXPECT(!sim_in_outage_mode(&w->node[0]), "the disk does not decide again");
 }
 
-SCENARIO(peer_fences_dead_master_of_a_pair_and_is_quorate_during_an_outage)
+SCENARIO(node_with_the_disk_fences_first_in_a_split)
+{
+	for (uint32_t winner = 0; winner < 2; winner++) {
+		cluster_runs(w, 2);
+		disk_is_with(w, 1u << winner);
+		sim_stage_pass(w, 20 * SECOND);
+		sim_stage_networks(w, "ab");
+		takes_over(w, winner);
+		stay_quorate(w, 1u << winner, 30);
+		EXPECT(fence_count(w) == 1, "both nodes have fenced");
+	}
+}
+
+/* One switch connects the nodes, the disk and the fence devices. */
+SCENARIO(restart_of_a_shared_switch_resets_no_node)
+{
+	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
+		cluster_runs(w, nodes);
+		w->setup.devices_in_group_0 = true;
+		disk_is_with(w, 0);
+		sim_stage_networks(w, "abc");
+		sim_stage_pass(w, 40 * SECOND);
+		w->setup.devices_in_group_0 = false;
+		disk_is_with(w, ~0u);
+		sim_stage_networks(w, "aaa");
+		sim_stage_pass(w, 40 * SECOND);
+		EXPECT(sim_goal_settled(w) && fence_count(w) == 0, "a node was fenced");
+	}
+}
+
+/* The survivor still votes by its news when the victim boots with the disk, on which it finds only an
+ * old mark. */
+SCENARIO(fenced_node_that_boots_with_the_disk_has_no_vote)
 {
 	outage(w, 2);
-	sim_power_off(w, &w->node[0], "dies");
-	sim_stage_pass(w, 26 * SECOND);
-	stay_quorate_past_outage(w, 2);
+	sim_stage_networks(w, "ab");
+	takes_over(w, 0);
+	w->setup.fence_ok_per_mille = 0;
+	disk_is_with(w, 2);
+	sim_boot(w, &w->node[1]);
+	stay_quorate(w, 1, 90);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_OUTAGE_WAITS, 2, 1, 0), "node 2 does not wait");
+	stay_quorate_past_outage(w, 1);
 }
+
+SCENARIO(node_that_boots_without_the_disk_neither_votes_nor_fences_until_it_has_joined)
+{
+	cluster_runs(w, 2);
+	sim_stage_networks(w, "ab");
+	sim_power_off(w, &w->node[1], "loses its power");
+	sim_power_off(w, &w->node[0], "loses its power");
+	w->node[0].hang_until = w->node[1].hang_until = SIM_NEVER;
+	sim_boot(w, &w->node[0]);
+	sim_boot(w, &w->node[1]);
+	sim_stage_pass(w, 120 * SECOND);
+	EXPECT(w->node[0].running && w->node[0].d.disk.absent, "the daemon has not started");
+	EXPECT(none_is_quorate(w, 3) && fence_count(w) == 0, "a node votes or fences");
+
+	sim_stage_networks(w, "aa");
+	sim_stage_pass(w, 20 * SECOND);
+	EXPECT(sim_all_quorate(w, 3), "the pair is not quorate");
+	sim_power_off(w, &w->node[0], "dies");
+	takes_over(w, 1);
+}
+
+/* The peer is down for maintenance, and must not be powered on by a fencing. */
+SCENARIO(restarted_daemon_on_the_last_node_of_a_pair_does_not_fence)
+{
+	for (sim_set with_disk = 0; with_disk < 2; with_disk++) {
+		cluster_runs(w, 2);
+		shut_down(w, &w->node[1]);
+		sim_stage_pass(w, 10 * SECOND);
+		disk_is_with(w, with_disk);
+		sim_stage_pass(w, 10 * SECOND);
+		sim_daemon_kill(w, &w->node[0]);
+		sim_daemon_start(w, &w->node[0]);
+		stay_quorate(w, 1, 60);
+		EXPECT(fence_count(w) == 0, "the absent peer is fenced");
+	}
+}
+
+/* Node 2 has started without the disk since its shutdown record, so that record proves nothing. */
+SCENARIO(shutdown_record_does_not_release_a_node_that_boots)
+{
+	cluster_runs(w, 2);
+	shut_down(w, &w->node[1]);
+	sim_power_off(w, &w->node[1], "is switched off");
+	w->node[1].hang_until = SIM_NEVER;
+	sim_boot(w, &w->node[1]);
+	sim_stage_pass(w, 20 * SECOND);
+	w->setup.devices_in_group_0 = true;
+	w->node[0].group = 1;
+	sim_totem_change(w, /* clean */ false);
+	AWAIT(!w->node[0].on, 10000);
+	takes_over(w, 1);
+	sim_boot(w, &w->node[0]);
+	stay_quorate(w, 2, 90);
+}
+
+/* ---- Three or more nodes ---- */
+
+SCENARIO(majority_stays_quorate_when_a_node_dies_during_an_outage)
+{
+	static const uint32_t nodes[] = { 3, 3, 4, 5 }, dies[] = { 0, 2, 1, 0 };
+
+	for (uint32_t k = 0; k < 8; k++) {
+		/* The disk fails before the node, or at the same moment. */
+		if (k % 2)
+			outage(w, nodes[k / 2]);
+		else
+			cluster_runs(w, nodes[k / 2]);
+		disk_is_with(w, 0);
+		w->setup.fence_ok_per_mille = 0;
+		sim_power_off(w, &w->node[dies[k / 2]], "dies");
+		stay_quorate_past_outage(w, (1u << nodes[k / 2]) - 1 - (1u << dies[k / 2]));
+	}
+}
+
+SCENARIO(minority_that_regains_the_disk_has_no_vote_even_after_a_reboot)
+{
+	outage(w, 3);
+	w->setup.fence_ok_per_mille = 0;
+	sim_stage_networks(w, "aba");
+	disk_is_with(w, 2);
+	stay_quorate(w, 5, 60);
+	reboot(w, &w->node[1]);
+	stay_quorate_past_outage(w, 5);
+}
+
+SCENARIO(half_of_four_nodes_votes_only_through_the_disk)
+{
+	outage(w, 4);
+	w->setup.fence_ok_per_mille = 0;
+	sim_stage_networks(w, "aabb");
+	sim_stage_pass(w, 30 * SECOND);
+	EXPECT(none_is_quorate(w, 15), "a half is quorate without the disk");
+	disk_is_with(w, 12);
+	AWAIT(sim_all_quorate(w, 12), 10000);
+}
+
+SCENARIO(last_of_three_nodes_fences_before_it_votes)
+{
+	cluster_runs(w, 3);
+	sim_power_off(w, &w->node[2], "dies");
+	stay_quorate(w, 3, 30);
+	w->setup.fence_ok_per_mille = 0;
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_pass(w, 40 * SECOND);
+	EXPECT(none_is_quorate(w, 1), "node 1 votes although node 2 may be in a majority");
+	w->setup.fence_ok_per_mille = 1000;
+	takes_over(w, 0);
+}
+
+/* Pacemaker would stop the services during the fencing, so the last two nodes rely on the disk. */
+SCENARIO(last_of_three_nodes_keeps_quorum_unless_pacemaker_freezes)
+{
+	struct sim_setup s = setup_of(3);
+
+	s.freezes = false;
+	sim_stage(w, s);
+	sim_power_off(w, &w->node[2], "dies");
+	stay_quorate(w, 3, 30);
+	sim_power_off(w, &w->node[1], "dies");
+	stay_quorate(w, 1, 30);
+}
+
+SCENARIO(disk_decides_a_split_of_the_last_two_of_three_nodes)
+{
+	cluster_runs(w, 3);
+	sim_power_off(w, &w->node[2], "dies");
+	stay_quorate(w, 3, 30);
+	sim_stage_networks(w, "ab");
+	takes_over(w, 0);
+	stay_quorate(w, 1, 30);
+}
+
+/* ---- Clusters of any size ---- */
 
 SCENARIO(peers_stay_quorate_when_a_node_shuts_down_during_an_outage)
 {
@@ -118,50 +336,32 @@ SCENARIO(outage_keeps_quorum_when_a_node_was_shut_down_before)
 	}
 }
 
-/* This also holds if the node is reinstalled or restored from a backup, because no state is stored
- * locally. */
-SCENARIO(loser_that_regains_the_disk_has_no_vote_even_after_a_reboot)
-{
-	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
-		outage(w, nodes);
-		w->setup.fence_ok_per_mille = 0;
-		sim_stage_networks(w, "aba");
-		disk_is_with(w, 2);
-		stay_quorate(w, 1, 60);
-		sim_power_off(w, &w->node[1], "is switched off and on");
-		sim_boot(w, &w->node[1]);
-		stay_quorate_past_outage(w, 1);
-	}
-}
-
-static void restart_daemon(struct sim_world *w, struct sim_node *n, bool flush_shutdown_record)
+/* Restart a daemon, as in an upgrade. Its shutdown record reaches the medium. */
+static void restart_daemon(struct sim_world *w, struct sim_node *n)
 {
 	sim_daemon_stop(w, n);
 	sim_stage_pass(w, 5 * SECOND);
-	if (flush_shutdown_record)
-		sim_cache_flush(w, 0, n->id);
+	sim_cache_flush(w, 0, n->id);
 	sim_daemon_start(w, n);
 	sim_stage_pass(w, 20 * SECOND);
 }
 
-/* Both daemons were restarted, as in an upgrade. If the lost cache brought back the shutdown record
- * of node 1, it would release node 2 from its promise while node 1 is quorate in outage mode. */
+/* If the lost cache brought back the shutdown records of nodes 1 and 2, node 3 would not know that they
+ * have announced outage mode again. */
 SCENARIO(lost_write_cache_does_not_bring_back_a_shutdown_record)
 {
-	cluster_runs(w, 2);
-	restart_daemon(w, &w->node[0], /* flush_shutdown_record */ true);
-	restart_daemon(w, &w->node[1], /* flush_shutdown_record */ false);
+	cluster_runs(w, 3);
+	restart_daemon(w, &w->node[0]);
+	restart_daemon(w, &w->node[1]);
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
 	EXPECT(w->storage.cache[0][1].dirty, "the cache holds no heartbeat that could be lost");
 	sim_cache_lose(w, qd_bit(1) | qd_bit(2));
-	sim_stage_networks(w, "ab");
-	stay_quorate(w, 1, 30);
-	EXPECT(!w->node[1].on, "node 2 was not fenced");
-	disk_is_with(w, 2);
-	sim_boot(w, &w->node[1]);
-	sim_stage_pass(w, 60 * SECOND);
-	EXPECT(true, "");
+	w->setup.fence_ok_per_mille = 0;
+	sim_stage_networks(w, "aab");
+	disk_is_with(w, 4);
+	reboot(w, &w->node[2]);
+	stay_quorate(w, 3, 90);
 }
 
 /* Node 2 reads the lease of node 1 and then cannot reach the disk for longer than the lease lasts.
@@ -194,11 +394,12 @@ SCENARIO(lost_write_cache_with_only_heartbeats_keeps_quorum)
 	EXPECT(fence_count(w) == 0, "a node was fenced");
 }
 
-/* The fenced node rejoins the membership while its daemon still waits for the disk. */
+/* The fenced node rejoins the membership while its daemon runs without the disk. */
 SCENARIO(node_fenced_during_an_outage_counts_as_fenced_only_until_it_rejoins)
 {
 	outage(w, 2);
 	sim_power_off(w, &w->node[1], "dies");
+	takes_over(w, 0);
 	stay_quorate(w, 1, 20);
 	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE,
 	       "it is not fenced");
@@ -220,6 +421,7 @@ SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 	disk_is_with(w, 0);
 	sim_stage_pass(w, 20 * SECOND);
 	sim_power_off(w, &w->node[1], "dies");
+	takes_over(w, 0);
 	stay_quorate_past_outage(w, 1);
 	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0),
 	       "the agent is said to have lied");
@@ -237,58 +439,9 @@ SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)
 	       "it does not begin, or fences one that had left");
 }
 
-/* Node 3 could not be fenced, but node 1 knows that it is not in outage mode. */
-SCENARIO(starting_node_is_released_from_promises_by_a_released_peer)
-{
-	cluster_runs(w, 3);
-	w->setup.fence_ok_per_mille = 0;
-	sim_power_off(w, &w->node[2], "dies");
-	sim_stage_pass(w, 20 * SECOND);
-	sim_daemon_kill(w, &w->node[1]);
-	sim_daemon_start(w, &w->node[1]);
-	sim_stage_pass(w, 20 * SECOND);
-	shut_down(w, &w->node[0]);
-	stay_quorate(w, 2, 30);
-}
-
-/* Node 2 asks for a grant while it waits for node 1, whose slot still shows the mark from before the
- * outage. Node 1 later shuts down with its withdrawal in flight. That releases the promise of node
- * 2, which must then find the newer mark. */
-SCENARIO(grant_from_an_outage_is_checked_again_when_the_promise_is_released)
-{
-	struct sim_setup s = sim_stage_default_times(3);
-	struct sim_node *first = &w->node[0], *loser = &w->node[1];
-
-	s.outage_mode = true;
-	s.fencing = false;
-	sim_stage(w, s);
-	sim_stage_pass(w, 20 * SECOND);
-	disk_is_with(w, 0);
-	sim_stage_pass(w, 20 * SECOND);
-	sim_stage_networks(w, "aba");
-	sim_stage_pass(w, 10 * SECOND);
-
-	w->setup.adversary = true;
-	loser->adversary = (struct sim_adversary){ .until = SIM_NEVER, .voting = SIM_ALWAYS_CASTS };
-	loser->ops.step = sim_adversary_step;
-	disk_is_with(w, 2);
-	sim_stage_pass(w, 3 * SECOND);
-	disk_is_with(w, 7);
-	sim_daemon_stop(w, &w->node[2]);
-	sim_stage_pass(w, SECOND);
-	EXPECT(sim_in_outage_mode(first) && sim_all_quorate(w, 1), "node 1 has left outage mode");
-
-	sim_stage_networks(w, "abc");
-	sim_daemon_stop(w, first);
-	sim_stage_pass(w, 5 * SECOND);
-	EXPECT(!sim_all_quorate(w, 2), "node 2 has ignored the mark of node 1");
-	sim_stage_pass(w, 25 * SECOND);
-	EXPECT(sim_all_quorate(w, 2), "node 2 has not taken over");
-}
-
 /* The daemon of node 2 restarts while the token is lost, and node 1 loses the disk. When the token
- * returns, node 1 learns that the previous daemon has left. The new one is running, has the disk and
- * has made no promise, so node 1 must not enter outage mode. */
+ * returns, node 1 learns that the previous daemon has left. The new one is running and has the disk,
+ * so node 1 must not take that for news that its peer has stopped. */
 SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
 {
 	struct sim_setup s = sim_stage_default_times(2);
@@ -311,7 +464,6 @@ SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
 	sim_daemon_pause(w, restarts);
 	sim_stage_networks(w, "aa");
 	AWAIT(qd_has(w->node[0].d.engine.state.cs.left, 2), 1000);
-	sim_daemon_resume(w, restarts);
-	sim_stage_pass(w, 20 * SECOND);
-	EXPECT(!sim_in_outage_mode(&w->node[0]), "node 1 is in outage mode without a promise");
+	sim_stage_pass(w, SECOND);
+	EXPECT(!sim_has_outage_grant(&w->node[0]), "node 1 considers its peer stopped");
 }

@@ -95,23 +95,26 @@ SCENARIO(reboots_and_restarts_soon_after_a_power_failure_keep_quorum)
 	}
 }
 
-/* A node does not hold up the sync phase for its own I/O if that is more than an interval late. If
- * its peer leaves just then, it loses quorum until the I/O completes. */
+/* A node holds up the sync phase for its own I/O only until it would report a disk failure. If its peer
+ * leaves during a longer stall, it loses quorum until the I/O completes. */
 SCENARIO(survivor_regains_quorum_when_io_that_hung_during_the_stop_of_its_peer_completes)
 {
+	static const uint64_t stall_ms[] = { 600, 3000 };
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *survivor = &w->node[0];
 
 	s.master_wins = true;
-	sim_stage(w, s);
-	stop_daemon(w, &w->node[1]);
-	survivor->hang_until = w->now + 600000;
-	sim_corosync_stop(w, &w->node[1], /* clean */ true);
-	sim_stage_wait(w, 590);
-	EXPECT(survivor->co.reported_view == 1 && !survivor->co.reported_quorate,
-	       "the survivor does not answer with a withdrawal");
-	sim_stage_wait(w, 410);
-	EXPECT(sim_all_quorate(w, 1), "the survivor does not regain quorum");
+	for (uint32_t is_long = 0; is_long < 2; is_long++) {
+		sim_stage(w, s);
+		stop_daemon(w, &w->node[1]);
+		survivor->hang_until = w->now + 1000 * stall_ms[is_long];
+		sim_corosync_stop(w, &w->node[1], /* clean */ true);
+		sim_stage_wait(w, stall_ms[is_long] - 10);
+		EXPECT(survivor->co.reported_quorate == !is_long,
+		       "the survivor gives up too early, or holds up the sync phase too long");
+		sim_stage_wait(w, 410);
+		EXPECT(sim_all_quorate(w, 1), "the survivor does not regain quorum");
+	}
 }
 
 /* The master's read hangs for less than heartbeat_timeout while the daemon of its peer restarts. The

@@ -34,6 +34,7 @@ static struct sim_setup setup_of(uint32_t run)
 	s.seed = 1 + run;
 	s.fast_failover = run / 8 % 2;
 	s.outage_mode = true;
+	s.freezes = run / 4 % 2;
 	return s;
 }
 
@@ -101,16 +102,12 @@ SCENARIO(survivors_take_over_while_requests_take_up_to_900_ms)
 	}
 }
 
-/* The nodes enter and leave outage mode, so the survivor may be left with a promise to the dead node.
- * It must then fence that node before it can bid. */
+/* The nodes report a failed disk in every cycle, although they still write heartbeats. */
 SCENARIO(survivors_take_over_while_requests_take_slightly_more_than_a_second)
 {
-	uint32_t promises = 0;
-
 	for (uint32_t i = 0; i < RUNS; i++) {
 		const uint32_t victim = i / 2 % 2;
 		const struct sim_setup s = setup_of(i);
-		uint64_t begin;
 
 		sim_stage(w, s);
 		for (uint32_t n = 0; n < s.nodes; n++) {
@@ -118,14 +115,11 @@ SCENARIO(survivors_take_over_while_requests_take_slightly_more_than_a_second)
 			w->node[n].latency_spread = 0;
 		}
 		sim_stage_wait(w, sim_random(w, 8000, 10000));
-		begin = w->now;
 		sim_power_off(w, &w->node[victim], "dies");
 		sim_stage_wait(w, 60000);
 		EXPECT(sim_all_quorate(w, all_machines(w) & ~(1u << victim)),
 		       "the survivors are not quorate");
-		promises += sim_stage_log_count(w, QD_LOGMSG_OUTAGE_WAITS, 0, victim + 1, begin);
 	}
-	EXPECT(promises > 0, "no survivor was left with a promise");
 }
 
 /* A node that died during such a report would count as alive until the new membership. */
