@@ -13,7 +13,8 @@
 #define MEMORY_STOPPED	  4u
 #define MEMORY_PEER_SHIFT 3u
 #define MEMORY_PEER_MASK  0x7Fu
-#define MEMORY_RING_SHIFT 10u
+#define MEMORY_MET	  0x400u
+#define MEMORY_RING_SHIFT 11u
 
 /* ---- Counting nodes ---- */
 
@@ -152,7 +153,8 @@ uint64_t qd_guard_memory(const struct qd_guard *g, const struct qd_params *p)
 		return memory;
 	return memory | g->cs.ring.seq << MEMORY_RING_SHIFT |
 	       (qd_has(g->outage.released, id) ? MEMORY_RELEASED : 0) |
-	       (qd_has(g->outage.stopped, id) ? MEMORY_STOPPED : 0);
+	       (qd_has(g->outage.stopped, id) ? MEMORY_STOPPED : 0) |
+	       (qd_has(g->process.met, id) ? MEMORY_MET : 0);
 }
 
 void qd_guard_recall(struct qd_guard *g, const struct qd_params *p, uint64_t memory)
@@ -179,6 +181,10 @@ static void memory_apply(struct qd_guard *g, const struct qd_params *p,
 		g->outage.released |= qd_bit(pair_peer(p));
 	if (memory & MEMORY_STOPPED)
 		peer_has_stopped(g, p, pair_peer(p));
+
+	/* Without the disk, nothing else shows that the peer cannot be counting an earlier corosync. */
+	if (memory & MEMORY_MET)
+		g->process.met |= qd_bit(pair_peer(p));
 }
 
 /* ---- Observations ---- */
