@@ -115,7 +115,7 @@ SCENARIO(survivor_of_a_pair_has_no_vote_without_the_disk_until_its_fencing_is_fi
 	outage(w, 2);
 	w->setup.fence_ok_per_mille = 0;
 	sim_power_off(w, &w->node[1], "dies");
-	sim_stage_pass(w, 60 * SECOND);
+	sim_stage_pass(w, 20 * SECOND);
 	EXPECT(fence_count(w) > 1 && none_is_quorate(w, 1), "a failed fencing gives the vote");
 
 	w->setup.fence_ok_per_mille = w->setup.second_hand_per_mille = 1000;
@@ -140,12 +140,17 @@ SCENARIO(node_with_the_disk_fences_first_in_a_split)
 {
 	for (uint32_t winner = 0; winner < 2; winner++) {
 		cluster_runs(w, 2);
+		w->node[winner].pacemaker = (struct sim_pacemaker){
+			.runs = true, .freezes = true, .device_works = true, .operation_ms = 4000
+		};
 		disk_is_with(w, 1u << winner);
 		sim_stage_pass(w, 20 * SECOND);
 		sim_stage_networks(w, "ab");
 		takes_over(w, winner);
 		stay_quorate(w, 1u << winner, 30);
-		EXPECT(fence_count(w) == 1, "both nodes have fenced");
+		EXPECT(!w->node[!winner].on &&
+			       !sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 2 - winner, 0, 0),
+		       "the node without the disk survives, or fences");
 	}
 }
 
@@ -178,7 +183,9 @@ SCENARIO(fenced_node_that_boots_with_the_disk_has_no_vote)
 	sim_boot(w, &w->node[1]);
 	stay_quorate(w, 1, 90);
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_OUTAGE_WAITS, 2, 1, 0), "node 2 does not wait");
-	stay_quorate_past_outage(w, 1);
+	disk_is_with(w, 3);
+	sim_stage_networks(w, "aa");
+	AWAIT(sim_goal_settled(w), 10000);
 }
 
 SCENARIO(node_that_boots_without_the_disk_neither_votes_nor_fences_until_it_has_joined)
@@ -212,6 +219,7 @@ SCENARIO(restarted_daemon_on_the_last_node_of_a_pair_does_not_fence)
 		sim_stage_pass(w, 10 * SECOND);
 		sim_daemon_kill(w, &w->node[0]);
 		sim_daemon_start(w, &w->node[0]);
+		sim_stage_pass(w, SECOND);
 		stay_quorate(w, 1, 60);
 		EXPECT(fence_count(w) == 0, "the absent peer is fenced");
 	}
@@ -403,7 +411,6 @@ SCENARIO(node_fenced_during_an_outage_counts_as_fenced_only_until_it_rejoins)
 	stay_quorate(w, 1, 20);
 	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE,
 	       "it is not fenced");
-	w->node[1].hang_until = SIM_NEVER;
 	sim_boot(w, &w->node[1]);
 	stay_quorate(w, 1, 20);
 	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_ALLOWED,
