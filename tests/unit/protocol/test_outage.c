@@ -404,6 +404,18 @@ CASE(watchdog_may_be_disarmed_without_a_shutdown_record, pair_outage,
      is(qd_may_disarm(&m.s), false), event(QD_INPUT_STOP, 60), ticks_without_disk(3),
      is(qd_may_disarm(&m.s), true))
 
+TEST(poison_pill_is_refused_for_a_peer_that_announces)
+{
+	runs_as(1, 3);
+	peer(3)->ext.watchdog_ms = 5000;
+	peer(3)->ext.flags = QD_EXT_ARMED;
+	cycles(2);
+	is(qd_fence_check(&m.s, 3, /* poison_pill */ true), QD_FENCE_STATUS_ALLOWED);
+	peer(3)->ext.flags |= QD_EXT_OUTAGE_MODE;
+	cycles(2);
+	is(qd_fence_check(&m.s, 3, /* poison_pill */ true), QD_FENCE_STATUS_UNARMED);
+}
+
 /* ---- With the disk: one of a pair ---- */
 
 CASE(block_releases_the_running_peer, pair,
