@@ -1,83 +1,41 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# outage.sh: a second failure occurs during a disk outage, in which no node can reach the quorum
-# disk. The scenarios correspond to the table in qdisk-overview(7). The cluster runs Pacemaker with
-# one service, and has watchdogs and IPMI fence devices. The disk returns at the end of each
-# scenario, which must not disturb any node. Needs FUSE, ipmi_sim and fence_ipmilan.
+# outage.sh: outage mode, in which fencing or a majority of the nodes decides in place of the quorum
+# disk. The cluster runs Pacemaker with one service and ordinary fence devices, and has watchdogs.
+# When the disk returns, that must not disturb any node. Needs FUSE and Pacemaker.
 #
-# Environment: TOKEN  token timeout in ms (default: 1500 for two nodes, 4000 for three). The times
-#                     in the manual page were measured with corosync's default of 3000.
-#              NODES  cluster sizes: "2", "3" or "2 3" (default: a random one; both with RIG_LONG)
-# shellcheck disable=SC2119	# the optional arguments are not needed
-# shellcheck source=tests/integration/cluster/cluster.sh
-. "$(dirname "$0")/../cluster.sh"
-# shellcheck source=tests/lib/rig/pacemaker.sh
-. "$RIG_DIR/pacemaker.sh"
+# Environment: NODES  cluster sizes: "2", "3" or "2 3" (default: a random one; both with RIG_LONG)
+# shellcheck source=tests/integration/cluster/fencer.inc
+. "$(dirname "$0")/../fencer.inc"
 # shellcheck source=tests/lib/rig/watchdog.sh
 . "$RIG_DIR/watchdog.sh"
-# shellcheck source=tests/lib/rig/bmc.sh
-. "$RIG_DIR/bmc.sh"
 watchdog_needed
-pacemaker_needed ipmi_sim fence_ipmilan
+pacemaker_needed stonith_admin
 cluster_enter "$@"
+
+# The longest time from the loss of a node until its fencing has succeeded and the service has moved.
+TAKEOVER_S=40
+
+# ---- Observations ----
 
 all_agree() {
 	local n
-	if [ "$RIG_N" = 2 ]; then two_agree; else agree 1 2 3; fi || return 1
+	agree "$(all_nodes)" || return 1
 	for n in $(all_nodes); do refute in_outage_mode "$n" || return 1; done
 }
-in_outage_mode() { qdisk_status "$1" '.vote.reason, .problems[].name' | grep -qx outage-mode; }
+in_outage_mode() { says "$1" "; the cluster is in outage mode"; }
 says() { qdisk_status "$1" '.vote.reason_text, .problems[].text' | grep -qF "$2"; }
-# Count boots instead of power requests. The agent does not switch off a node that is already off,
-# and it finishes with "on", which ipmitool repeats if the reply is late.
-fenced_times() { [ "$(awk -v since="$since" -v n="n$1" '$1 >= since && $2 == n && $3 == "boot"' "$RIG_ST/events" | wc -l)" = "$2" ]; }
+waits_for_fencing() { node_blocked "$1" "$1" && status_is "$1" .vote.reason peer-may-be-in-outage-mode; }
 
-# shellcheck disable=SC2046	# a list of words
-all_nodes_start() {
-	local n
-	for n in $(all_nodes); do
-		node_on "$n" || node_boot "$n"
-		node_exec "$n" test -e /run/fakedog/watchdog || watchdog_start "$n"
-	done
-	cluster_join $(all_nodes)
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_agree
-	for n in $(all_nodes); do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
-	await 60 pacemaker_online $(all_nodes)
+# quorum_follows_fencing NODE VICTIM: the node became quorate alone only after the last fencing.
+quorum_follows_fencing() {
+	local asked
+	asked=$(awk -v n="n$2" '$2 == n && $4 == "asked" { at = $1 } END { print at }' "$RIG_ST/events")
+	[ "$asked" -gt "$since" ]
+	[ "$(sample_first "$1" "$since" 1 "$1")" -gt "$asked" ]
 }
 
-# service_pin NODE: move the service there. 'crm_resource --move' would do nothing if the service is
-# there already, and an earlier constraint could then move it away again.
-service_pin() {
-	echo "<constraints>$(prefers service "$1" INFINITY)</constraints>" |
-		node_exec "$1" cibadmin --replace --scope constraints --xml-pipe
-	node_exec "$1" timeout 120 crm_resource --wait > /dev/null
-	await 30 resource_runs service "$1"
-}
-
-# disk_outage_begin hang|err: move the service to the master, break all paths, and wait for outage
-# mode. Sets $master to that node and $idle to another one.
-disk_outage_begin() {
-	local n
-	master=$(a_master) idle=$(a_follower)
-	service_pin "$master"
-	lun_all "$1"
-	for n in $(all_nodes); do await "$RIG_MASTER_S" says "$n" "; the cluster is in outage mode"; done
-	await "$RIG_MASTER_S" status_is "$master" .master 0 # the last election has expired
-	since=$(rig_now)
-}
-
-# disk_returns NODES: end the outage and bring all nodes back. NODES must not be disturbed by that.
-disk_returns() {
-	local back n
-	back=$(rig_now)
-	lun_all ok
-	rig_heal
-	all_nodes_start
-	never_lost_quorum "$@" "$back"
-	for n in $1; do [ -z "$(node_deaths "$n" "$since")" ]; done
-	no_node_fenced "$back"
-	rm -f "$RIG_ST/power-broken"
-}
+service_stops() { grep -c 'Result of stop operation for service' "$RIG_ST/n$1/pacemaker.log" || :; }
 
 # go_on NODE...: succeed if these nodes form a partition that stays quorate for longer
 # than vote_expiry_wait, and they have never lost quorum.
@@ -86,126 +44,283 @@ go_on() {
 	steadily $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) nodes_quorate "$(comma "$@")"
 	never_lost_quorum "$@" "$since"
 }
-service_moves() {
-	await $((RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S + 20)) service_has_left
-	diag "the service runs again after $(ms_between "$since" "$(rig_now)") ms"
-}
-service_has_left() { [[ $(resource_nodes service "$idle") = n[!$master] ]]; }
 
-survivors_keep_quorum_when_idle_node_dies_in_outage() {
-	disk_outage_begin hang
-	await 10 status_is "$master" '.if_lost[] | select(.loss == "node").survives' true
-	node_power_cut "$idle"
-	go_on "$(others "$idle")"
-	await 20 fenced_times "$idle" 1
-	resource_runs service "$master"
-	status_is "$master" .safe false
-	disk_returns "$(others "$idle")"
+# takes_over NODE: wait until the node has quorum alone, runs the service and has finished fencing.
+takes_over() {
+	await $TAKEOVER_S node_quorate "$1" "$1"
+	await $TAKEOVER_S resource_runs service "$1"
+	await 30 fencing_is_over "$1"
+	diag "n$1 has had quorum alone since $(ms_between "$since" "$(sample_first "$1" "$since" 1 "$1")") ms"
 }
 
-service_moves_when_its_node_dies_in_outage() {
-	disk_outage_begin err
-	node_power_cut "$master"
-	service_moves
-	await 20 fenced_times "$master" 1
-	[ "$RIG_N" = 2 ] || go_on "$(others "$master")"
-	disk_returns "$(others "$master")"
+# ---- Actions ----
+
+machines_boot() {
+	local n
+	for n; do
+		node_on "$n" || node_boot "$n"
+		node_exec "$n" test -e /run/fakedog/watchdog || watchdog_start "$n"
+	done
+}
+node_starts() { machines_boot "$1" && cluster_join "$1" && pacemaker_start "$1"; }
+
+# shellcheck disable=SC2046	# a list of nodes
+all_nodes_start() {
+	machines_boot $(all_nodes)
+	fencer_restore
+	switch_log_clear
 }
 
-isolated_idle_node_is_fenced_in_outage() {
-	disk_outage_begin hang
-	cable_down "$idle"
-	go_on "$(others "$idle")"
-	await 20 fenced_times "$idle" 1
-	resource_runs service "$master"
-	cable_up "$idle"
-	disk_returns "$(others "$idle")"
+# service_pin NODE: move the service there. 'crm_resource --move' would do nothing if the service is
+# there already, and an earlier constraint could then move it away again.
+service_pin() {
+	echo "<constraints>$(prefers service "$1" INFINITY)</constraints>" |
+		node_exec "$1" cibadmin --replace --scope constraints --xml-pipe
+	pacemaker_settles "$1"
+	await 30 resource_runs service "$1"
 }
 
-# The master of a pair keeps its quorum but reaches no BMC, until the other node has fenced it. Of
-# three nodes, the other two keep quorum, and Pacemaker's request to fence the master must complete.
-service_moves_when_master_is_isolated_in_outage() {
-	disk_outage_begin hang
-	cable_down "$master"
-	service_moves
-	await 20 fenced_times "$master" 1
-	cable_up "$master"
-	disk_returns "$(others "$master")"
+# disk_outage_begin hang|err NODE: move the service to the node, and break all paths.
+disk_outage_begin() {
+	local n
+	service_pin "$2"
+	lun_all "$1"
+	for n in $(all_nodes); do await "$RIG_MASTER_S" in_outage_mode "$n"; done
+	for n in $(all_nodes); do await "$RIG_MASTER_S" status_is "$n" .master 0; done
+	since=$(rig_now)
 }
 
-survivors_keep_quorum_after_clean_shutdown_in_outage() {
-	disk_outage_begin err
-	pacemaker_stop "$master"
-	qdiskd_stop "$master"
-	corosync_stop "$master"
-	go_on "$(others "$master")"
-	await 20 service_has_left
-	disk_returns "$(others "$master")"
+# disk_returns NODES: end the outage and bring all nodes back. NODES must not be disturbed by that.
+disk_returns() {
+	local back n
+	back=$(rig_now)
+	lun_all ok
+	all_nodes_start
+	never_lost_quorum "$@" "$back"
+	for n in $1; do [ -z "$(node_deaths "$n" "$since")" ]; done
+	no_node_fenced "$back"
+}
+
+# ---- A pair ----
+
+service_moves_when_its_node_dies_together_with_the_disk() {
+	service_pin 2
+	since=$(rig_now)
+	lun_all err
+	node_power_cut 2
+	takes_over 1
+	switchings_are "pdu2 reboot"
+	quorum_follows_fencing 1 2
+}
+
+sole_survivor_regains_quorum_without_fencing_when_qdiskd_restarts() {
+	local stops
+	stops=$(service_stops 1)
+	lun_all err
+	await "$RIG_MASTER_S" in_outage_mode 1
+	qdiskd_kill 1
+	qdiskd_start 1
+	await $((RIG_VOTE_EXPIRY_S + RIG_MASTER_S)) status_is 1 '"\(.vote.state) \(.vote.reason)"' "cast outage-mode"
+	await 5 node_quorate 1 1
+	switchings_are "pdu2 reboot"
+	[ "$(service_stops 1)" = "$stops" ]
+}
+
+# The node reaches its peer's fence device. If it used that, the two would reset each other in turn.
+node_that_boots_without_the_disk_waits_until_it_has_joined_its_peer() {
+	lun_all err
+	machines_boot 2
+	path_cut 1 2
+	path_cut 2 1
+	node_starts 2
+	await 30 status_is 2 .pacemaker.state running
+	steadily 12 node_blocked 2 2
+	switchings_are "pdu2 reboot"
+	path_restore 1 2
+	path_restore 2 1
+	await 60 pacemaker_online 1 2
+	await "$RIG_MASTER_S" in_outage_mode 2
+	never_lost_quorum 1 "$since"
+	disk_returns "1 2"
+}
+
+exactly_one_node_is_fenced_after_a_partition_in_outage() {
+	disk_outage_begin hang 2
+	path_cut 1 2
+	path_cut 2 1
+	takes_over 1
+	switchings_are "pdu2 reboot"
+	quorum_follows_fencing 1 2
+	disk_returns 1
+}
+
+# The node that would fence first reaches no fence device.
+second_node_fences_when_the_first_is_isolated_in_outage() {
+	disk_outage_begin hang 1
+	cable_down 1
+	takes_over 2
+	switchings_are "pdu1 reboot"
+	quorum_follows_fencing 2 1
+	cable_up 1
+	disk_returns 2
+}
+
+# The pending operation may have reset n2 before the new daemon started, so that n2 could be voting
+# again. The device refuses from then on, so that the vote cannot come from a second operation yet.
+fencing_that_began_before_qdiskd_started_is_repeated() {
+	local waits failures
+	waits=$(log_count 1 "Pacemaker is already fencing")
+	disk_outage_begin err 1
+	: > "$RIG_ST/holds.pdu2"
+	node_spawn 1 stonith_admin --reboot n2 > /dev/null 2>&1
+	await 20 switch_called "pdu2 reboot"
+	qdiskd_stop 1
+	qdiskd_start 1
+	await "$RIG_MASTER_S" in_outage_mode 1
+	node_power_cut 2
+	await $TAKEOVER_S log_grown 1 "Pacemaker is already fencing" "$waits"
+	failures=$(log_count 1 "fence node n2 failed")
+	: > "$RIG_ST/refuses.pdu2"
+	rm "$RIG_ST/holds.pdu2"
+	await 20 fenced_once 2 "$since"
+	await $TAKEOVER_S log_grown 1 "fence node n2 failed" $((failures + 1))
+	waits_for_fencing 1
+	rm "$RIG_ST/refuses.pdu2"
+	takes_over 1
+	[ "$(fence_count 2 "$since")" = 2 ]
+	quorum_follows_fencing 1 2
+	disk_returns 1
+}
+
+# Pacemaker's history has successes for n2 from the earlier scenarios.
+survivor_without_a_fencer_waits_for_manual_confirmation() {
+	disk_outage_begin err 2
+	stonith_history 1 2 | grep -q succe
+	pacemaker_stop 1
+	node_power_cut 2
+	await "$RIG_MEMBERSHIP_S" waits_for_fencing 1
+	steadily 8 node_blocked 1 1
+	confirm_others_off 1
+	await "$RIG_MASTER_S" node_quorate 1 1
+	switchings_are ""
+	disk_returns 1
+}
+
+# The peer's shutdown record proves nothing, because the peer may have started again without the disk.
+node_that_boots_alone_with_the_disk_fences_its_peer_first() {
+	pacemaker_stop 2 1
+	qdiskd_stop 2 1
+	node_power_cut 1 2
+	since=$(rig_now)
+	node_starts 1
+	takes_over 1
+	switchings_are "pdu2 reboot"
+	quorum_follows_fencing 1 2
+}
+
+# ---- Both sizes ----
+
+survivors_keep_quorum_without_fencing_after_clean_shutdown_in_outage() {
+	disk_outage_begin err 1
+	pacemaker_stop 1
+	qdiskd_stop 1
+	corosync_stop 1
+	go_on "$(others 1)"
+	[ -n "$(resource_nodes service)" ]
+	switchings_are ""
+	disk_returns "$(others 1)"
 	no_node_died "$since"
 }
 
-# The losing partition regains the disk and sees no heartbeats on it. It must not become quorate.
-loser_stays_inquorate_when_it_regains_disk_and_fencing_fails() {
-	disk_outage_begin hang
-	: > "$RIG_ST/power-broken"
-	cable_down "$idle"
-	await "$RIG_MEMBERSHIP_S" node_blocked "$idle" "$idle"
-	lun_path "$idle" ok
-	go_on "$(others "$idle")"
-	qdiskd_stop "$idle" # the next daemon does not know about this one's promise
-	qdiskd_start "$idle"
-	await "$RIG_MASTER_S" says "$idle" "missing nodes may be quorate in outage mode"
-	go_on "$(others "$idle")"
-	node_blocked "$idle" "$idle"
-	node_power_cut "$idle"
-	cable_up "$idle"
-	rm "$RIG_ST/power-broken"
-	await 60 fenced_times "$idle" 1
-	disk_returns "$(others "$idle")"
-}
+# ---- Three nodes ----
 
-# All nodes lose power, and so do their fence devices.
-node_that_boots_alone_waits_for_manual_confirmation() {
-	: > "$RIG_ST/power-broken"
-	# shellcheck disable=SC2046	# a list of words
-	node_power_cut $(all_nodes)
-	node_boot 1
-	watchdog_start 1
-	cluster_join 1
-	await $((RIG_VOTE_EXPIRY_S + 30)) says 1 "has not succeeded yet, so its services"
-	node_blocked 1 1
-	confirm_others_off 1
-	await "$RIG_MASTER_S" node_quorate 1
+majority_keeps_quorum_when_a_node_dies_together_with_the_disk() {
+	local master
+	master=$(a_master)
+	service_pin "$master"
+	since=$(rig_now)
+	lun_all hang
+	node_power_cut "$master"
+	go_on "$(others "$master")"
+	await $TAKEOVER_S service_has_left "$master"
+	switchings_are "pdu$master reboot"
+	disk_returns "$(others "$master")"
 }
+service_has_left() { [[ $(resource_nodes service) = n[!$1] ]]; }
 
-# qdiskd fences one token timeout after the new membership. With three nodes, Pacemaker's request must
-# come well before that, or two nodes may fence at once; see the limitations in qdisk-overview(7).
-begin() {
+# n3 sees no heartbeats on the disk, and has enough votes with it. No fence device works.
+minority_with_the_disk_yields_to_a_majority_without_it() {
 	local n
-	cluster_start "$1" votes=$(($1 - 1)) votes_unset=1 token="${TOKEN:-$(($1 == 2 ? 1500 : 4000))}" default_times=1 lun=faulty quorumd='watchdog="/run/fakedog/watchdog"'
-	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise the BMCs' address changes when n1 dies
-	sed -i -E "s/port=\"n(.)\"/ip=\"$RIG_NET.10\1\"/
-		s/agent=\"fence_rig\" [^ ]*\"/agent=\"fence_ipmilan\" username=\"fence\" password=\"secret\" lanplus=\"1\" cipher=\"3\" power_wait=\"0\"/" \
-		"$RIG_ST"/n?/cluster.conf
-	for n in $(all_nodes); do
-		bmc_start "$n"
-		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf}} /usr/sbin
-	done
-	{ primitive fence stonith:fence_qdisk; primitive service ocf:pacemaker:Dummy; } | pacemaker_configure
+	disk_outage_begin hang 1
+	for n in 1 2 3; do : > "$RIG_ST/refuses.pdu$n"; done
+	rig_split "1 2" 3
+	await "$RIG_MEMBERSHIP_S" node_blocked 3 3
+	lun_path 3 ok
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) waits_for_fencing 3
+	go_on 1 2
+	qdiskd_stop 3
+	qdiskd_start 3
+	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) waits_for_fencing 3
+	go_on 1 2
+	refute sample_first 3 "$since" 1 3
+	rm "$RIG_ST/refuses.pdu3"
+	node_exec 1 timeout 120 stonith_admin --reboot n3
+	await 30 fencing_is_over 1
+	switch_faults_clear
+	disk_returns "1 2"
 }
+
+last_node_keeps_its_service_when_the_others_die_in_turn() {
+	local stops
+	service_pin 2
+	stops=$(service_stops 2)
+	node_power_cut 3
+	await $TAKEOVER_S fenced_once 3 "$since"
+	await "$RIG_MASTER_S" agree 1 2
+	await 30 fencing_is_over 2
+	since=$(rig_now)
+	node_power_cut 1
+	takes_over 2
+	await $TAKEOVER_S fenced_once 1 "$since"
+	pacemaker_settles 2
+	switchings_are "pdu3 reboot, pdu1 reboot"
+	[ "$(service_stops 2)" = "$stops" ]
+
+	# The test is void unless the log would show a stop.
+	pacemaker_stop 2
+	[ "$(service_stops 2)" -gt "$stops" ]
+}
+
+pair_scenarios() {
+	scenario service_moves_when_its_node_dies_together_with_the_disk
+	scenario sole_survivor_regains_quorum_without_fencing_when_qdiskd_restarts
+	scenario node_that_boots_without_the_disk_waits_until_it_has_joined_its_peer
+	scenario exactly_one_node_is_fenced_after_a_partition_in_outage
+	scenario_long second_node_fences_when_the_first_is_isolated_in_outage
+	scenario survivors_keep_quorum_without_fencing_after_clean_shutdown_in_outage
+	scenario fencing_that_began_before_qdiskd_started_is_repeated
+	scenario survivor_without_a_fencer_waits_for_manual_confirmation
+	scenario node_that_boots_alone_with_the_disk_fences_its_peer_first
+}
+
+majority_scenarios() {
+	scenario majority_keeps_quorum_when_a_node_dies_together_with_the_disk
+	scenario survivors_keep_quorum_without_fencing_after_clean_shutdown_in_outage
+	scenario minority_with_the_disk_yields_to_a_majority_without_it
+	scenario last_node_keeps_its_service_when_the_others_die_in_turn
+}
+
 scenario_reset() { tap_done; exit 1; } # each scenario continues the previous one
 NODES=${NODES:-${RIG_LONG:+2 3}}
 for nodes in ${NODES:-$((2 + RANDOM % 2))}; do
 	diag "NODES=$nodes"
-	begin "$nodes"
+	fencer_rig_start "$nodes" "outage_mode: 1;watchdog: /run/fakedog/watchdog" lun=faulty token=1500
+	{
+		for n in $(all_nodes); do pdu_device "pdu$n" "$n"; done
+		primitive service ocf:pacemaker:Dummy
+	} | pacemaker_configure no-quorum-policy=freeze stonith-timeout=120s
 	scenario all_nodes_start
-	scenario survivors_keep_quorum_when_idle_node_dies_in_outage
-	scenario service_moves_when_its_node_dies_in_outage
-	scenario isolated_idle_node_is_fenced_in_outage
-	scenario_long service_moves_when_master_is_isolated_in_outage
-	scenario survivors_keep_quorum_after_clean_shutdown_in_outage
-	scenario_long loser_stays_inquorate_when_it_regains_disk_and_fencing_fails
-	scenario node_that_boots_alone_waits_for_manual_confirmation
+	if [ "$nodes" = 2 ]; then pair_scenarios; else majority_scenarios; fi
 	rig_stop
 done
 tap_done
