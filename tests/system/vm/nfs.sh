@@ -182,7 +182,7 @@ server_restart_blocks_no_daemon() {
 	[ "$(lifetimes)" = "$before" ]
 }
 
-# The failed node then boots without the server, and must pick up the share when it appears.
+# The failed node then starts qdiskd without the server, and must pick up the share when it appears.
 service_survives_node_failure_during_server_restart() {
 	local loser before
 	await cluster_is_healthy
@@ -190,7 +190,8 @@ service_survives_node_failure_during_server_restart() {
 	before=$(resets $((3 - loser)))
 	server_fails
 	node_fails "$loser"
-	await on "$loser" "systemctl is-active multi-user.target; grep -F $FILE /run/qdiskd/refused"
+	await on "$loser" 'systemctl is-active multi-user.target
+		journalctl -b -u qdiskd | grep "starting without the quorum disk"'
 	refute on "$loser" 'grep "/mnt/nas nfs" /proc/mounts'
 	server_returns
 	cluster_recovers
