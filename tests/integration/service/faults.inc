@@ -18,12 +18,13 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	service_port:2:2:2:fast service_port_with_gateway:1:1:2:fast service_port_with_gateway:2:2:2:fast
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
 	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
-	switch_with_one_vote:1:2:3:fast service_port_with_slow_agent:2:2:2:fast
+	service_port_with_slow_agent:2:2:2:fast
 	one_way:1:1:2:fast one_way:1:2:2:fast one_way_with_udpu:1:2:2:fast one_way_with_udpu:1:2:3:fast
 	short_pause,3.5:1:2:2:fast short_pause,5:1:1:2:fast short_pause,5:2:2:2:fast
 	short_cable_with_disk,3.5:1:1:2:fast short_cable_with_disk,4.5:2:2:2:fast
 	cable_with_disk:1:1:2:fast switch_with_disk:1:1:2:fast back_end_switch_with_disk:1:1:2:fast
 	power_and_disk:1:1:2:fast power_and_disk:1:2:2:fast power_after_disk_loss:1:1:2:fast
+	power_and_disk:2:2:2:fast power_and_disk:1:1:3:fast lost_disk:1:1:2:fast second_power:1:1:3:fast second_power:1:2:3:fast
 	power_with_slow_disk,250:1:1:2:fast power_with_slow_disk,900:2:1:2:fast
 	boot_into_partition:2:1:2:fast quick_reboot:1:1:2:slow power_after_rejoin:1:1:2:fast rolling_reboot:1:1:2:fast
 	last_qdiskd_killed:1:2:2:fast last_qdiskd_restarted:1:2:2:fast power_during_qdiskd_restart:1:2:2:fast
@@ -37,7 +38,6 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 # entry goes when the limitation does.
 expected_failure() {
 	case $1 in
-	power_and_disk:1:1:* | power_after_disk_loss:*) echo "lost: a survivor without the disk cannot take over" ;;
 	wrong_ranking:1:1:*) echo "downtime: the other node must wait until the winner's fencing has failed" ;;
 	esac
 }
@@ -65,25 +65,17 @@ cause_of() {
 	[ "$kind" != conf ] || request=fence-request
 	case $1 in
 	short_pause) echo 'stall|unknown?' ;;
-	short_cable_with_disk) echo "$DISK_CAUSES|unknown?" ;;
+	short_cable_with_disk | lost_disk) echo "$DISK_CAUSES|unknown?" ;;
 	cable_with_disk | *switch_with_disk) echo "$DISK_CAUSES|unknown" ;;
 	quick_reboot) echo "unknown|$request" ;;
 	last_qdiskd_* | rolling_reboot) echo "$STOP_CAUSES" ;;
-	power* | pause) echo unknown ;;
+	*power* | pause) echo unknown ;;
 	request_without_qdiskd* | request_with_hung_qdiskd*) echo 'fence-request|unknown' ;;
 	pause_*) echo stall ;;
 	corosync) echo corosync ;;
 	pacemaker | failed_stop | request) echo "$request" ;;
 	controller) echo "$request?" ;; # Pacemaker may recover without fencing
 	*) echo partition ;;
-	esac
-}
-
-# documented_cost CASE: print the count that may be higher than without a quorum disk, because the
-# manual lists that as a limitation and says how to avoid it. A special case tests each of those remedies.
-documented_cost() {
-	case $1 in
-	switch:*:3:*) echo resets ;;
 	esac
 }
 
@@ -142,6 +134,15 @@ fault_power() {
 bmc_remove() { in_switch ip addr del "$(bmc_address "$1")/24" dev br0; }
 fault_power_and_bmc() {
 	bmc_remove "$1"
+	fault_power "$1"
+}
+
+# The third node loses power and stays away. Once it has been fenced, this node loses power too.
+fault_second_power() {
+	truth_inject unknown 3 fault_power 3
+	await 60 node_on 3
+	await 60 cluster_at_rest 1
+	! has_disk || await 30 log_contains 1 "fence node n3 success"
 	fault_power "$1"
 }
 
@@ -300,22 +301,6 @@ fault_port_with_slow_agent() { fault_port "$1"; }
 prepare_service_port_with_slow_agent() { second_network && agents_slow_down; }
 fault_service_port_with_slow_agent() { fault_port "$1"; }
 
-# The manual's remedy for a single node that has the others fenced after the switch has restarted.
-prepare_switch_with_one_vote() {
-	local n
-	[ "$kind" != none ] || return 0
-	for n in $(all_nodes); do disk_votes_set "$n" 1; done
-	node_exec 1 timeout 120 corosync-cfgtool -R
-	for n in $(all_nodes); do await 30 expects_votes "$n" $((RIG_N + 1)); done
-}
-fault_switch_with_one_vote() { fault_switch "$1"; }
-
-disk_votes_set() {	# NODE VOTES
-	[ "$kind" != conf ] || node_exec "$1" sed -i "s/<quorumd /&votes='$2' /" /etc/cluster/cluster.conf
-	node_exec "$1" sed -i -E "/^\s+(expected_)?votes:/d; s/model: .*/&\nvotes: $2/" /etc/corosync/corosync.conf
-}
-expects_votes() { node_exec "$1" corosync-quorumtool -s | grep -c "^\(Expected\|Total\) votes: *$2 *$" | grep -qx 2; }
-
 # No cluster survives the next two. They check that 'qdisk-tool status' says so beforehand.
 status_warns() { [ "$kind" = none ] || await 90 status_is "$1" .safe false; }
 
@@ -410,6 +395,13 @@ fault_power_and_disk() {
 	disk_dies "$(all_nodes)"
 	fault_power "$1"
 	disk_was_hit "$(another_node "$1")"
+}
+
+# The node loses nothing but the disk, for longer than qdiskd would wait for a path to fail over.
+fault_lost_disk() {
+	AT_LEAST_S=130
+	disk_dies "$1"
+	disk_was_hit "$1"
 }
 
 # The other node has been without the disk for 15 seconds when the node loses power.

@@ -134,7 +134,7 @@ shortcomings() {
 	# A service may run twice only if the administrator has switched fencing off.
 	[ "${2%%:*}" = pause_without_fencing ] || without[1]=0
 	for i in "${!COUNTS[@]}"; do
-		[ "${ours[i]}" -le "${without[i]}" ] || [ "${COUNTS[i]}" = "$(documented_cost "$2")" ] || echo "${COUNTS[i]}"
+		[ "${ours[i]}" -le "${without[i]}" ] || echo "${COUNTS[i]}"
 	done
 
 	# A busy machine must not make an expected failure pass either.
