@@ -211,6 +211,14 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 		return;
 	m = peer_of(s, in->fenced_node);
 
+	/* The peer may be running, so it must be fenced again if that is still needed. */
+	if (m->fencing && qd_has(s->outage.rejoined, in->fenced_node) &&
+	    in->fenced == QD_FENCE_SUCCESS) {
+		peer_mut(s, in->fenced_node)->fencing = false;
+		logmsg_add(out, QD_LOGMSG_FENCE_DROPPED, in->fenced_node, 0, 0);
+		return;
+	}
+
 	/* The incarnation is 0 if the slot has never held a valid block, or has not been read. */
 	if ((m->slot_read || qd_runs_without_disk(s)) &&
 	    m->block.incarnation == in->fenced_incarnation) {
@@ -339,6 +347,7 @@ static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
 	struct qd_peer *m = peer_mut(s, id);
 	struct qd_action *a;
 
+	s->outage.rejoined &= ~qd_bit(id);
 	m->fencing = true;
 	m->fenced = false; /* the earlier fencing was not first-hand */
 	m->poison_pill_active = s->params.poison_pill || m->poison_pill_wanted;

@@ -134,6 +134,7 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 	for_each_node (id, cs->members & peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
+		s->outage.rejoined |= qd_bit(id) & ~s->cs.members;
 		m->fenced = false;
 		m->fabric_fenced_incarnation = m->fence_next_ms = m->fence_attempts = 0;
 	}

@@ -126,6 +126,23 @@ SCENARIO(survivor_of_a_pair_has_no_vote_without_the_disk_until_its_fencing_is_fi
 	takes_over(w, 0);
 }
 
+/* The agent reports its success only when the victim has booted and rejoined. */
+SCENARIO(fencing_that_began_before_the_peer_rejoined_does_not_count)
+{
+	outage(w, 2);
+	w->setup.fence_min_ms = w->setup.fence_max_ms = 30000;
+	sim_power_off(w, &w->node[1], "dies");
+	AWAIT(fence_count(w) == 1, 10000);
+	w->node[0].fencing[2].ends += 10000000;
+	sim_push(w, w->node[0].fencing[2].ends, SIM_EV_FENCED, 0, 2, w->node[0].daemon_gen);
+	sim_stage_pass(w, 30 * SECOND);
+	sim_boot(w, &w->node[1]);
+	sim_stage_pass(w, 20 * SECOND);
+	EXPECT(!w->node[0].fencing[2].in_progress && sim_all_quorate(w, 3),
+	       "the result has not arrived after the join");
+	EXPECT(!sim_has_outage_grant(&w->node[0]), "node 1 considers its peer stopped");
+}
+
 SCENARIO(lower_node_id_fences_first_in_a_split_during_an_outage)
 {
 	outage(w, 2);
