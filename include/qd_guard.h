@@ -155,7 +155,8 @@ struct qd_guard {
 		 * daemon of it; otherwise 0. */
 		qd_mask stopped;
 		bool joined; /* the peer of a pair has been a member since this node booted */
-		/* This daemon has submitted a shutdown record that its peer may take for such news. */
+		/* This daemon has submitted a shutdown record that its peer may take for such news.
+		 * No cast passes from then on. */
 		bool left_peer;
 		uint64_t
 			inherited; /* the previous daemon's qd_guard_memory(), until it is applied */

@@ -84,8 +84,11 @@ qd_mask qd_guard_outage_blockers(const struct qd_guard *g, const struct qd_param
 	qd_mask blockers = 0;
 
 	for_each_node (id, g->cs.connected ? guard_peers(p) & ~g->cs.members : 0) {
-		if (may_vote_in_pair(g, p, id) ? !qd_has(g->outage.released, id)
-					       : may_vote_in_majority(g, p, id))
+		const bool unreleased =
+			may_vote_in_pair(g, p, id) && !qd_has(g->outage.released, id);
+
+		/* Both may apply, because the peer may have missed the removal of a third node. */
+		if (unreleased || may_vote_in_majority(g, p, id))
 			blockers |= qd_bit(id);
 	}
 	return blockers;
@@ -100,6 +103,13 @@ static void peer_has_stopped(struct qd_guard *g, const struct qd_params *p, uint
 	g->outage.released |= qd_bit(id);
 	if (is_ready(g, p) && id == pair_peer(p))
 		g->outage.stopped = qd_bit(id);
+}
+
+/* Give up the news that the peer has stopped, including what the previous daemon has left. */
+static void news_drop(struct qd_guard *g)
+{
+	g->outage.stopped = 0;
+	g->outage.inherited &= ~(uint64_t)MEMORY_STOPPED;
 }
 
 void qd_guard_observe_stop(struct qd_guard *g, const struct qd_params *p, uint32_t id,
@@ -130,14 +140,15 @@ static bool block_precedes_leave(const struct qd_guard *g, uint32_t id)
 }
 
 /* A leave also counts if the peer's last block is a shutdown record, because no later daemon has
- * written then. The record must list this node as a member, or the next daemon may inherit a release. */
+ * written then. The record must list this node as a member, or the next daemon may inherit a release.
+ * It must also have no mark, because the leave may be that of an earlier daemon. */
 static void shutdowns_apply(struct qd_guard *g, const struct qd_params *p, qd_mask left)
 {
 	for_each_node (id, left & guard_peers(p)) {
 		const struct qd_guard_peer *peer = &g->peer[id - 1];
+		const uint32_t flags = peer->flags & (QD_EXT_LEAVING | QD_EXT_VOTING);
 
-		if (peer->readable && (peer->flags & QD_EXT_LEAVING) &&
-		    qd_has(peer->members, p->node_id))
+		if (peer->readable && flags == QD_EXT_LEAVING && qd_has(peer->members, p->node_id))
 			peer_has_stopped(g, p, id);
 	}
 }
@@ -200,7 +211,7 @@ void guard_outage_init(struct qd_guard *g, const struct qd_params *p)
 static void readiness_end(struct qd_guard *g)
 {
 	g->outage.ready = false;
-	g->outage.stopped = 0;
+	news_drop(g);
 }
 
 void qd_guard_allow_outage_mode(struct qd_guard *g, bool allowed)
@@ -259,8 +270,7 @@ void guard_outage_observe_read(struct qd_guard *g, const struct qd_params *p,
 /* Release the peer's incarnation that was read last. From now on, news of an earlier one is ignored. */
 static uint32_t peer_release(struct qd_guard *g, uint32_t id)
 {
-	g->outage.stopped = 0;
-	g->outage.inherited &= ~(uint64_t)MEMORY_STOPPED;
+	news_drop(g);
 	return qd_incarnation_tag(g->peer[id - 1].incarnation);
 }
 

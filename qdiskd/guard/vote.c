@@ -221,6 +221,10 @@ static bool marks_are_insufficient(const struct qd_guard *g, const struct qd_par
 	if (marks_are_bypassed(g, p, request))
 		return true;
 
+	/* The peer of a pair may take this daemon's shutdown record for the end of its vote. */
+	if (g->outage.left_peer)
+		return true;
+
 	/* A grant from outage mode does not rest on the marks, so the disk may be fresh or unread. */
 	if (!g->disk_in_use && !qd_guard_outage_grant(g, p))
 		return true;

@@ -141,6 +141,14 @@ static inline void fence(uint32_t id)
 	qd_guard_observe_fencing(&guard, &params, id, /* fenced */ true, SLOT_INCARNATION(id));
 }
 
+/** Allow outage mode, and announce it in a block that is then read back. */
+static inline void announce_outage_mode(void)
+{
+	qd_guard_allow_outage_mode(&guard, true);
+	write_block(QD_EXT_OUTAGE_MODE);
+	read_slots();
+}
+
 /* ---- Corosync ---- */
 
 /** Show `cs` to the guard. */
@@ -250,6 +258,7 @@ static inline void initialized(void)
 				 .interval_ms = INTERVAL,
 				 .vote_lifetime_ms = VOTE_LIFETIME,
 				 .quorum = 3,
+				 .nodes = params.nodes,
 				 .ring = cs.ring },
 		};
 	}

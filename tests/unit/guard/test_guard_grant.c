@@ -30,10 +30,10 @@ CASE(inherited_mark_is_empty_if_own_block_has_no_extension, connected, strip(1),
      mark_is(0))
 CASE(inherited_mark_is_empty_if_own_block_has_no_incarnation, connected,
      block_of(1)->incarnation = 0, first_block(), mark_is(0))
-CASE(outage_vote_sets_mark_if_own_slot_has_none, started, qd_guard_inherit_outage_vote(&guard),
-     stamp(0), mark_is(0))
-CASE(outage_vote_empties_inherited_mark, connected, mark(1, N1), read_slots(),
-     qd_guard_inherit_outage_vote(&guard), stamp(0), mark_is(0))
+CASE(outage_flag_sets_mark_if_own_slot_has_none, connected, renew(1)->flags = QD_EXT_OUTAGE_MODE,
+     first_block(), mark_is(0))
+CASE(outage_flag_empties_inherited_mark, connected, renew(1)->flags = QD_EXT_OUTAGE_MODE,
+     mark(1, N1), first_block(), mark_is(0))
 CASE(ring_id_is_not_inherited_from_block_that_announces_restart, connected,
      renew(1)->flags = QD_EXT_COROSYNC_RESTARTED, first_block(),
      is(stamped_with(QD_EXT_COROSYNC_RESTARTED), true))
@@ -199,6 +199,9 @@ CASE(mark_deadline_includes_lease_if_block_claims_one, leased,
      mark_ends_at(START + LEASE + MARK_DURATION))
 CASE(mark_deadline_loses_lease_when_block_without_one_is_submitted, leased, stamp(QD_EXT_VOTING),
      mark_ends_at(START + MARK_DURATION))
-CASE(mark_deadline_of_outage_cast_survives_read_of_older_block, announced, now += 500,
-     request.outage_grant = true, cast_passes(), read_slots(),
+CASE(mark_deadline_of_outage_cast_survives_read_of_older_block, started, announce_outage_mode(),
+     write_block(QD_EXT_OUTAGE_MODE), now += 500, cast_passes(), read_slots(),
      mark_ends_at(now + INTERVAL + VOTE_LIFETIME))
+CASE(outage_cast_does_not_shorten_deadline_of_mark, started, announce_outage_mode(),
+     write_block(QD_EXT_OUTAGE_MODE | QD_EXT_SURVIVOR_LEASE), read_slots(), cast_passes(),
+     mark_ends_at(START + LEASE + MARK_DURATION))

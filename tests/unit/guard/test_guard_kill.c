@@ -31,9 +31,8 @@ CASE(expiry_kills_corosync_if_quorate_by_device, voting,
      killed_at(START + MARK_DURATION, QD_GUARD_KILL_EXPIRED))
 CASE(expiry_kills_corosync_if_own_slot_was_never_read, connected, cs.quorate = true,
      killed_at(START + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
-CASE(expiry_kills_corosync_after_last_cast_in_outage_mode, voting, now += 500,
-     request.outage_grant = true, cast_passes(),
-     killed_at(now + INTERVAL + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
+CASE(expiry_kills_corosync_after_last_cast_in_outage_mode, voting, announce_outage_mode(),
+     now += 500, cast_passes(), killed_at(now + INTERVAL + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
 CASE(expiry_kills_corosync_if_stalled, expired, cs.quorate = false, cs.stalled = true,
      verdict_is(QD_GUARD_KILL_EXPIRED))
 CASE(expiry_kills_corosync_if_cast_is_in_flight, expired, cs.quorate = false,

@@ -10,7 +10,7 @@ CASE(cast_passes_with_grant, granted, now += 5, cast_passes(), is(guard.vote.seq
      is(is_voting(), true))
 CASE(cast_is_refused_without_grant, started, cast_is_refused(), is(is_voting(), false))
 CASE(cast_is_refused_after_deadline_of_grant, granted, now += GRANT_DURATION, cast_is_refused())
-CASE(cast_passes_without_grant_in_outage_mode, started, request.outage_grant = true, cast_passes())
+CASE(cast_passes_without_grant_in_outage_mode, started, announce_outage_mode(), cast_passes())
 CASE(cast_is_refused_on_fresh_disk, connected, erase(3), read_slots(), announce_and_check(),
      is(has_grant(), true), cast_is_refused())
 CASE(cast_is_refused_if_a_node_uses_another_disk, granted, cs.other_disk = N2, observe(),
@@ -18,8 +18,8 @@ CASE(cast_is_refused_if_a_node_uses_another_disk, granted, cs.other_disk = N2, o
 CASE(cast_is_refused_if_request_forbids_it, granted, request.forbidden = true, cast_is_refused())
 CASE(grant_ends_when_request_forbids_a_cast, granted, request.forbidden = true, leave(),
      request.forbidden = false, cast_is_refused(), read_slots(), cast_passes())
-CASE(cast_is_refused_in_outage_mode_if_request_forbids_it, started,
-     request.outage_grant = request.forbidden = true, cast_is_refused())
+CASE(cast_is_refused_in_outage_mode_if_request_forbids_it, started, announce_outage_mode(),
+     request.forbidden = true, cast_is_refused())
 CASE(cast_is_refused_during_quorum_mismatch, granted, renew(3)->quorum = 1, read_slots(),
      cast_is_refused())
 CASE(cast_is_refused_while_restart_blocks_it, restarted,
@@ -35,8 +35,10 @@ CASE(cast_deadline_is_end_of_grant_if_earlier, granted, cast_passes(),
      is(guard.vote.good_until_ms, START + GRANT_DURATION - 1))
 CASE(cast_deadline_is_that_of_request_if_earlier, granted, request.good_until_ms = now + 7,
      cast_passes(), is(guard.vote.good_until_ms, now + 7))
-CASE(cast_deadline_is_one_interval_in_outage_mode, granted, request.outage_grant = true,
-     cast_passes(), is(guard.vote.good_until_ms, now + INTERVAL))
+CASE(cast_deadline_is_one_interval_in_outage_mode, started, announce_outage_mode(), cast_passes(),
+     is(guard.vote.good_until_ms, now + INTERVAL))
+CASE(cast_deadline_in_outage_mode_is_end_of_grant_if_later, voting, announce_outage_mode(),
+     cast_passes(), is(guard.vote.good_until_ms, START + GRANT_DURATION - 1))
 
 /* ---- Withdrawing ---- */
 
@@ -72,8 +74,8 @@ CASE(withdrawal_does_not_wait_if_previous_sync_completed, voting, withdraw(), be
 CASE(withdrawal_does_not_wait_on_new_connection, interrupted, cs.disconnect_count++, observe(),
      withdrawal_passes())
 CASE(withdrawal_does_not_wait_after_sync_phase, interrupted, end_sync(), withdrawal_passes())
-CASE(withdrawal_does_not_wait_if_membership_was_answered, interrupted, request.outage_grant = true,
-     cast_passes(), withdraw(), withdrawal_passes())
+CASE(withdrawal_does_not_wait_if_membership_was_answered, interrupted, begin_sync(N1 | N2),
+     announce_outage_mode(), cast_passes(), withdraw(), withdrawal_passes())
 CASE(withdrawal_does_not_wait_if_no_vote_may_count, started, begin_sync(N1 | N2), begin_sync(N1),
      withdrawal_passes())
 CASE(withdrawal_does_not_wait_if_last_vote_was_cast, voting, begin_sync(N1 | N2), begin_sync(N1),
