@@ -11,7 +11,8 @@
 #
 # Environment: BUILD       the verifiers are built in its subdirectory spin (default build/)
 #              CC          the compiler (default gcc)
-#              MODEL_SOAK  if this is set, the largest configurations are checked too
+#              MODEL_SOAK  if this is set, the largest configurations are checked too, and so are the
+#                          differences for outage.pml
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -46,7 +47,7 @@ remove() {
 
 # compare CONFIGURATION RULE: remove the rule from the model, which must then differ from the code.
 compare() {
-	refute "$out/guard" "$1" "$2"
+	refute "$out/$(model_of "$1")" "$1" "$2"
 	expect difference "$1" "$2" "the model without $2 differs from the code"
 }
 
@@ -54,6 +55,12 @@ compare() {
 show_progress() {
 	refute "$out/$(model_of "$1")" "$1" no_progress
 	expect progress "$1" no_progress "progress is possible"
+}
+
+# reach CONFIGURATION GOAL: find a state that the rules of outage mode must not rule out.
+reach() {
+	refute "$out/outage" "$1" "$2"
+	expect progress "$1" "$2" "$2 is possible"
 }
 
 # trace CONFIGURATION RULE: find a counterexample and replay it.
@@ -76,7 +83,7 @@ if [ "${1:-}" = --trace ]; then
 fi
 names=$*
 for configuration in ${names:-$(configurations)}; do
-	if [ "$(model_of "$configuration")" = guard ]; then
+	if [ -n "$names${MODEL_SOAK:-}" ] || [ "$(model_of "$configuration")" = guard ]; then
 		for rule in $(field_of "$configuration" Needs:) $(field_of "$configuration" Differs:); do
 			compare "$configuration" "$rule"
 		done
@@ -84,6 +91,9 @@ for configuration in ${names:-$(configurations)}; do
 	[ -n "$names${MODEL_SOAK:-}" ] || [ -z "$(field_of "$configuration" Soak:)" ] || continue
 	prove "$configuration"
 	[ -z "$(field_of "$configuration" Progress:)" ] || show_progress "$configuration"
+	for goal in $(field_of "$configuration" Reaches:); do
+		reach "$configuration" "$goal"
+	done
 	for rule in $(field_of "$configuration" Needs:) $(field_of "$configuration" Assumes:); do
 		remove "$configuration" "$rule"
 	done

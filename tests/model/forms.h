@@ -16,30 +16,29 @@ static void slot_make_plain(struct qd_slot *slot, enum qd_node_state state, uint
 				  .block = { .state = state, .incarnation = incarnation } };
 }
 
-/* A slot that hides how the previous daemon has voted. Return true if the guard must be told that
- * this daemon was in outage mode, in which case the mark in the slot means nothing. */
-static bool form_of_unknown_predecessor(struct qd_slot *slot)
+/* A slot that hides how the previous daemon has voted. */
+static void form_of_unknown_predecessor(struct qd_slot *slot)
 {
 	struct qd_status_ext *ext = &slot->block.ext;
 
 	switch (FORM(5)) {
 	case 0:
 		slot->result = QD_SLOT_CORRUPT;
-		return false;
+		break;
 	case 1: /* torn, or written by CMAN */
 		slot_make_plain(slot, QD_STATE_RUN, slot->block.incarnation);
-		return false;
+		break;
 	case 2: /* never used */
 		slot_make_plain(slot, QD_STATE_NONE, 0);
-		return false;
+		break;
 	case 3: /* the same, with the extension of an earlier use */
 		slot->block.incarnation = 0;
-		return false;
-	default:
-		ext->flags = QD_EXT_COROSYNC_RESTARTED | (FORM(2) ? QD_EXT_VOTING : 0);
+		break;
+	default: /* that daemon was ready for outage mode, so the mark means nothing */
+		ext->flags = QD_EXT_OUTAGE_MODE | QD_EXT_COROSYNC_RESTARTED |
+			     (FORM(2) ? QD_EXT_VOTING : 0);
 		ext->view = PARAMS->nodes;
 		ext->quorum = 0;
-		return SPEC.counted != NO_MARK;
 	}
 }
 

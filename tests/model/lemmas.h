@@ -272,23 +272,28 @@ static void lemma_exit(void)
 /* ---- Outage mode ---- */
 
 /* A grant from outage mode replaces the one from the disk, and overrides nothing else. The cast is
- * good for one interval. Corosync may then count it for vote_lifetime, whatever is read later. */
+ * good for one interval, or for as long as the other grant. Corosync may then count it for
+ * vote_lifetime, whatever is read later. outage.pml covers how a node becomes ready. */
 static void lemma_outage_grant(void)
 {
-	const struct qd_guard_request request = { .wish = QD_GUARD_CAST,
-						  .good_until_ms = UINT64_MAX,
-						  .outage_grant = true };
 	const uint64_t until_ms = NODE.now_ms + PARAMS->timings.interval_ms;
 	struct qd_guard *guard = guard_copy();
 	bool casts;
 
-	if (SPEC_CS.stalled || now.veto)
+	if (SPEC_CS.stalled || now.veto || qd_count(ids_of(SPEC_CS.members)) < 2)
 		return;
-	casts = verdict_of(guard, qd_guard_decide(guard, PARAMS, &request, NODE.now_ms)) == CAST;
+	if (!SPEC.inherited || HAS(fresh_disk))
+		return;
+	guard->outage.allowed = guard->outage.ready = true;
+	casts = decide_on(guard, QD_GUARD_CAST, NODE.now_ms) == CAST;
 	EXPECT(casts, !barred);
 	if (!casts)
 		return;
-	EXPECT(guard->vote.good_until_ms, until_ms);
+	EXPECT(guard->vote.good_until_ms >= until_ms, true);
+	if (SPEC.given && SPEC.grant_left)
+		EXPECT(ticks_until(guard->vote.good_until_ms + 1) >= SPEC.grant_left, true);
+	else
+		EXPECT(guard->vote.good_until_ms, until_ms);
 	EXPECT(ticks_until(guard->slot.mark_until_ms) >= SPEC.mark_left, true);
 	if (SPEC.completed)
 		last_write_read(guard, NODE.now_ms);

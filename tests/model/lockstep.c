@@ -11,13 +11,7 @@
  * The model is more abstract than the code. forms.h therefore presents each of its inputs in several
  * concrete forms, and lemmas.h checks the events that it lacks.
  *
- * Spin saves and restores the C state when it backtracks, but does not use it to tell states apart.
- * Every transition of the model is thus executed on the code, after one of the paths that lead to it.
- *
- * The environment selects the configuration, in numbers that check.sh derives from names:
- *   MODEL_NODES    the features and the memberships of A, B and C, as six bit masks
- *   MODEL_BROKEN   the rule or assumption to remove from the model; 0 for none
- *   MODEL_ALONE    if this is set, the results are not compared
+ * verifier.h describes how the configuration is selected. These variables are used in addition:
  *   MODEL_SOAK     if this is set, every lemma is checked in every state
  *   MODEL_FORMS    if this is set, the replay of a counterexample shows the forms that are drawn
  */
@@ -61,24 +55,14 @@ struct node {
 
 #define NODE_BYTES offsetof(struct node, guard.peer[NODES])
 
-/* Spin copies `saved` at every step, so the nodes themselves are kept on a separate stack. Each
- * event works on copies of the nodes that it touches, and then pushes those. */
-static struct {
-	uint32_t top, position[NODES];
-	uint32_t random; /* kept here so that the replay of a counterexample draws the same forms */
-	bool copied[NODES];
-} saved;
-static char (*stack_of_nodes)[NODE_BYTES];
-static struct node copies[NODES];
-
 static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_corosync_exits(void),
 	lockstep_new_ring(int index), lockstep_poll(void), lockstep_stamp(bool wanted),
 	lockstep_write_ends(void), lockstep_late_write_lands(void), lockstep_read_begins(void),
 	lockstep_read_ends(void), lockstep_fenced(void), lockstep_tick(void),
-	lockstep_observe(void), lockstep_decide(void), lockstep_event_ends(void);
+	lockstep_observe(void), lockstep_decide(void);
 
 #include "features.inc"
-#include "pan.c"
+#include "verifier.h"
 
 /* The model's constants. */
 enum { NO_MARK = 15, LEAVE = 0, CAST = 1, WITHDRAW = 2, KILL = 3, OWN = 1, INHERITED = 2 };
@@ -87,8 +71,6 @@ enum { C = 2 }; /* the index of the third node */
 /* The current node: its part of the model's state, and of the state in this file. */
 #define SPEC	     (now.guards[now.i])
 #define SPEC_CS	     (now.corosyncs[now.i])
-#define NODE	     (*node_of(now.i))
-#define GUARD	     (&NODE.guard)
 #define PARAMS	     (&params[now.i])
 #define HAS(feature) (features[now.i] >> FEATURE_##feature & 1)
 
@@ -118,54 +100,10 @@ static const struct qd_params common_params = {
 };
 
 static struct qd_params params[NODES];
-static bool compares, soaks;
+static bool soaks;
 static bool c_stays_outside; /* C has no features, and is in no membership */
 
-/* ---- Saving and restoring ---- */
-
-static struct node *node_of(int index)
-{
-	if (!saved.copied[index])
-		memcpy(&copies[index], stack_of_nodes[saved.position[index]], NODE_BYTES);
-	saved.copied[index] = true;
-	return &copies[index];
-}
-
-static void lockstep_event_ends(void)
-{
-	static size_t capacity;
-
-	if (saved.top + NODES > capacity) {
-		capacity = 2 * capacity + 1024;
-		stack_of_nodes = realloc(stack_of_nodes, capacity * NODE_BYTES);
-		if (!stack_of_nodes)
-			Uerror("out of memory");
-	}
-	for (int index = 0; index < NODES; index++) {
-		if (!saved.copied[index])
-			continue;
-		memcpy(stack_of_nodes[saved.top], &copies[index], NODE_BYTES);
-		saved.position[index] = saved.top++;
-		saved.copied[index] = false;
-	}
-}
-
 /* ---- Comparing ---- */
-
-static void expect_equal(const char *what, uint64_t code, uint64_t model)
-{
-	if (code == model || !compares)
-		return;
-	printf("DIFFERENCE on node %c: %s is %llu in the code and %llu in the model\n", 'A' + now.i,
-	       what, (unsigned long long)code, (unsigned long long)model);
-	uerror("the code differs from the model");
-}
-
-#define EXPECT(code, model) expect_equal(#code, code, model)
-
-/* Print an event if Spin is replaying a counterexample. */
-#define TRACE(format, ...) \
-	(readtrail ? printf("event: %c " format "\n", 'A' + now.i, ##__VA_ARGS__) : 0)
 
 static uint64_t ticks_until(uint64_t at_ms)
 {
@@ -265,13 +203,7 @@ static void slot_build(const struct Block *model, struct version version, struct
 
 static void lockstep_configure(void)
 {
-	const char *text = getenv("MODEL_NODES"), *rule = getenv("MODEL_BROKEN");
-
-	if (!text || sscanf(text, "%d %d %d %d %d %d", &features[0], &memberships[0], &features[1],
-			    &memberships[1], &features[2], &memberships[2]) != 2 * NODES)
-		Uerror("MODEL_NODES is not set; run tests/model/check.sh");
-	broken = rule ? atoi(rule) : 0;
-	compares = !getenv("MODEL_ALONE");
+	configuration_load();
 	soaks = getenv("MODEL_SOAK");
 	c_stays_outside = !features[C] && (memberships[0] | memberships[1]) < 1 << (1 << C);
 	blank.mark = NO_MARK;
@@ -389,8 +321,7 @@ static void lockstep_read_begins(void)
 	}
 }
 
-/* Build the node's own slot. Return true if its previous daemon was in outage mode. */
-static bool own_slot_build(struct qd_slot *slot)
+static void own_slot_build(struct qd_slot *slot)
 {
 	const struct Io *io = &now.ios[now.i];
 	const bool unreadable = io->unreadable >> now.i & 1;
@@ -403,10 +334,9 @@ static bool own_slot_build(struct qd_slot *slot)
 	else if (SPEC.same_corosync)
 		slot->block.ext.ring = GUARD->process.first;
 	if (unreadable && !NODE.has_read)
-		return form_of_unknown_predecessor(slot);
-	if (unreadable)
+		form_of_unknown_predecessor(slot);
+	else if (unreadable)
 		form_of_unreadable_own_slot(slot);
-	return false;
 }
 
 static void peer_slot_build(int index, struct qd_slot *slot)
@@ -449,9 +379,9 @@ static void lockstep_read_ends(void)
 {
 	static struct qd_slot slots[QD_NODE_MAX];
 	struct qd_params local = *PARAMS;
-	const bool inherits_outage = own_slot_build(&slots[now.i]);
 
 	TRACE("ends its read: grant %d", SPEC.given);
+	own_slot_build(&slots[now.i]);
 	for (int index = 0; index < NODES; index++) {
 		if (index != now.i)
 			peer_slot_build(index, &slots[index]);
@@ -465,8 +395,6 @@ static void lockstep_read_ends(void)
 			      NODE.now_ms);
 	if (!NODE.has_read)
 		evidence_complete(slots);
-	if (inherits_outage)
-		qd_guard_inherit_outage_vote(GUARD);
 	NODE.has_read = true;
 	for_each_node (id, PARAMS->nodes & ~qd_bit(PARAMS->node_id))
 		EXPECT(qd_guard_mark_conflicts(GUARD, &local, id), qd_has(blockers, id));

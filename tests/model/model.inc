@@ -4,7 +4,7 @@
 # top directory.
 
 out=$(readlink -m "${BUILD:-build}")/spin
-guard_sources=(count grant peers vote)
+guard_sources=(count grant outage peers vote)
 
 # compile ARGUMENT...: run the C compiler. Spin's output is not free of warnings.
 compile() { ${CC:-gcc} -std=gnu11 -w -D_GNU_SOURCE -DSAFETY -DNOREDUCE -DNOFAIR -DNOBOUNDCHECK -DNOCOMP "$@"; }
@@ -12,14 +12,20 @@ compile() { ${CC:-gcc} -std=gnu11 -w -D_GNU_SOURCE -DSAFETY -DNOREDUCE -DNOFAIR 
 # is_current FILE SOURCE...: succeed if FILE is newer than all of its sources.
 is_current() { [ -e "$1" ] && [ -z "$(find "${@:2}" -newer "$1")" ]; }
 
-# guard_link DIR: compile the guard in DIR/guard, and link it with the model's object to DIR/pan.
-guard_link() {
+# guard_compile DIR OPTIMIZATION: compile the guard in DIR/guard to DIR/guard.o.
+guard_compile() {
 	printf '#include "%s.c"\n' "${guard_sources[@]}" >"$1/guard/all.c" &&
-		compile "$2" -Iinclude -o "$1/pan" "$1/guard/all.c" "$out/guard/lockstep.o"
+		compile "$2" -Iinclude -c -o "$1/guard.o" "$1/guard/all.c"
 }
 
-# translate MODEL: generate the verifier's source in $out/MODEL.
-translate() { cp "tests/model/$1.pml" "$out/$1" && (cd "$out/$1" && spin -a "$1.pml" >&2); }
+# verifier_link MODEL GUARD_DIR PROGRAM: link the model's object with GUARD_DIR/guard.o.
+verifier_link() { compile -o "$3" "$2/guard.o" "$out/$1/lockstep.o"; }
+
+# translate MODEL: generate the verifier's source in $out/MODEL, and the table for number_of.
+translate() {
+	cp tests/model/*.pml "$out/$1" && (cd "$out/$1" && spin -a "$1.pml" >&2) &&
+		sed -n 's/^[[:space:]]*case \([0-9]*\): Printf("\([a-z_]*\)").*/\2 \1/p' "$out/$1/pan.c" >"$out/$1/names"
+}
 
 # features_define: print the numbers of the features that lockstep.c tests, as C macros.
 features_define() {
@@ -29,18 +35,22 @@ features_define() {
 	done
 }
 
-# verifiers_build: build $out/guard/pan and $out/outage/pan, unless they are up to date.
+# verifier_build MODEL SOURCE: build $out/MODEL/pan, unless it is up to date.
+verifier_build() {
+	local dir=$out/$1
+	mkdir -p "$dir" || return
+	is_current "$dir/lockstep.o" tests/model/*.{pml,c,h,inc} include || {
+		translate "$1" && features_define >"$dir/features.inc" &&
+			compile -O1 -Iinclude -I"$dir" -c -o "$dir/lockstep.o" "tests/model/$2"
+	} || return
+	is_current "$dir/pan" "$dir/lockstep.o" "$out/code/guard.o" || verifier_link "$1" "$out/code" "$dir/pan"
+}
+
+# verifiers_build: build both verifiers.
 verifiers_build() {
-	mkdir -p "$out/guard" "$out/outage" || return
-	is_current "$out/guard/lockstep.o" tests/model/{guard.pml,lockstep.c,forms.h,lemmas.h,model.inc} include || {
-		translate guard && features_define >"$out/guard/features.inc" &&
-			compile -O1 -Iinclude -I"$out/guard" -c -o "$out/guard/lockstep.o" tests/model/lockstep.c
-	} || return
-	is_current "$out/guard/pan" "$out/guard/lockstep.o" qdiskd/guard || {
-		cp -r qdiskd/guard "$out/guard" && guard_link "$out/guard" -O1
-	} || return
-	is_current "$out/outage/pan" tests/model/{outage.pml,model.inc} ||
-		{ translate outage && compile -O1 -o "$out/outage/pan" "$out/outage/pan.c"; }
+	is_current "$out/code/guard.o" qdiskd/guard include tests/model/model.inc ||
+		{ mkdir -p "$out/code" && cp -r qdiskd/guard "$out/code" && guard_compile "$out/code" -O1; } || return
+	verifier_build guard lockstep.c && verifier_build outage outage_lockstep.c
 }
 
 # field_of CONFIGURATION KEY: print the rest of the configuration's lines that begin with KEY.
@@ -57,11 +67,15 @@ model_of() { field_of "$1" Model: | grep . || echo guard; }
 
 # number_of MODEL NAME: print the number that Spin has given to a feature or a rule.
 number_of() {
-	sed -n "s/^[[:space:]]*case \([0-9]*\): Printf(\"$2\").*/\1/p" "$out/$1/pan.c" | grep . ||
-		{ echo "$1.pml has no feature or rule named $2" >&2; return 1; }
+	local name number
+	while read -r name number; do
+		[ "$name" != "$2" ] || { echo "$number"; return; }
+	done <"$out/$1/names"
+	echo "$1.pml has no feature or rule named $2" >&2
+	return 1
 }
 
-# nodes_of CONFIGURATION: print the value of MODEL_NODES. lockstep.c describes it.
+# nodes_of CONFIGURATION: print the value of MODEL_NODES. verifier.h describes it.
 nodes_of() {
 	local model node word number features memberships
 	model=$(model_of "$1")
@@ -69,9 +83,9 @@ nodes_of() {
 		features=0 memberships=0
 		for word in $(field_of "$1" $node:); do
 			case $word in
-			[ABC]*)
-				word=${word/A/+1} word=${word/B/+2}
-				memberships=$((memberships | 1 << (${word/C/+4})))
+			[ABCD]*)
+				word=${word/A/+1} word=${word/B/+2} word=${word/C/+4}
+				memberships=$((memberships | 1 << (${word/D/+8})))
 				;;
 			*)
 				number=$(number_of "$model" "$word") || return
@@ -100,7 +114,7 @@ verify() {
 	# shellcheck disable=SC2034
 	case $(<"$dir/log") in
 	*DIFFERENCE*) result=difference ;;
-	*"assertion violated"*a_has_voted*) result=progress ;;
+	*"assertion violated"*a_has_voted* | *"assertion violated"*goal_is_unreachable*) result=progress ;;
 	*"assertion violated"*) result="split brain" ;;
 	*"not completed"* | *"too small"*) ;;
 	*"errors: 0"*) result=proved ;;

@@ -1,149 +1,355 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Outage mode (qdiskd/protocol/outage.c), the second source of grants. Spin proves no-split-brain
- * for two or three nodes with one vote each. Each node loses and regains the disk at any time. The
- * guard is reduced to what guard.pml proves: no cast by the disk beside a conflicting mark.
- * Unlike guard.pml, this model is not compared with the code. */
-mtype = { votes, regains_disk, crashes, stops };
-mtype = { no_progress, promise_binds, all_promise, promise_is_recent, mode_flag, promised_flag,
-	  startup_promise, startup_mode, write_before_release, majority, claim_before_promise,
-	  peer_does_not_claim, read_after_end, heard_peer_runs,
-	  retraction_arrives };
-hidden int features[3], memberships[3], broken, nodes;
-#define has(feature)	(features[i] >> feature & 1)
+/* The specification of outage mode (qdiskd/guard/outage.c), and of the world around it. pair.pml and
+ * majority.pml have the rules for the two sizes of cluster. Spin proves no-split-brain: the vote never
+ * counts in two views that have no node in common.
+ *
+ * A split brain takes two voters, and the slot of a third node can only hold them back. Therefore
+ * only A and B act, and C and D are merely members of views. The policy is arbitrary: a node may
+ * write, read, cast, withdraw and fence at any time. A node that has lost the disk is one that does
+ * not read or write, so every daemon may start without the disk.
+ *
+ * The rest of the guard is reduced to what guard.pml proves. In particular, a mark outlasts every vote
+ * that was cast before its block reached the disk. A view stays quorate after the membership has
+ * changed, until the node casts or withdraws.
+ *
+ * BROKEN(x) and CODE(f) are as in guard.pml; see outage_lockstep.c. REACH(x, test) marks a state that
+ * check.sh expects Spin to find. */
+
+/* What can happen to a node. A configuration gives each node some of these features. */
+mtype = { two, three, four, votes, uses_disk, drops_flag, toggles, slow_writes, slow_reads, bad_slots, ages,
+	  fences, reboots, daemon_restarts, leaves, slow_leaves, writes_record };
+mtype = { /* Both sizes. */
+	  flag_read_back, flag_ends_readiness, list_ends_readiness, blockers_revoke, mark_covers_vote,
+	  inherit_unmarked_vote, both_rules_block,
+	  /* A pair. */
+	  news_first, wait_for_release, pair_flag_blocks, pair_flag_assumed, join_releases_nothing,
+	  news_needs_flag, flag_ends_news, flag_ends_memory, result_names_daemon, release_names_daemon,
+	  release_ends_news, release_ends_memory, leave_needs_round_trip, leave_needs_registration,
+	  record_needs_leave, record_lists_node, record_has_no_mark, record_ends_casts,
+	  record_ends_memory, memory_needs_absence, memory_needs_same_ring, memory_needs_registration,
+	  /* A majority. */
+	  ready_first, half_is_no_majority, minority_waits, no_minority_mark, member_marks_count,
+	  unreadable_hides_flag, unreadable_hides_mark, same_lists, peer_list_counts, fencing_ends,
+	  /* Assumptions. */
+	  power_fencing, own_fencing, memory_ends_at_boot, leave_precedes_reset, configured_alike,
+	  fenced_slot_readable,
+	  /* States that must be reachable. */
+	  vote_without_any_read, vote_after_leave, vote_after_record, vote_from_memory,
+	  vote_after_release, vote_in_majority, vote_in_half, vote_after_fencing };
+hidden int features[2], memberships[2], broken;
+#define has(k, feature)	(features[k] >> feature & 1)
 #define BROKEN(rule)	(broken == rule)
+#define REACH(goal, test) when(BROKEN(goal) && (test), assert(goal_is_unreachable))
+#define CODE(call)	c_code { lockstep_##call; }
 
-typedef Node {
-	bit on, has_disk, wrote; /* `wrote`: this daemon has written its slot */
-	bit ready, mode, entered, claim; /* ready, promised_since_ms, active and pair_winner */
-	byte members, promised_to, ended;
-	byte failed, promised_by, claimed_by; /* from the members' latest messages */
-	byte fresh; /* peers that have written a third heartbeat for this node to see since its last promise */
-	byte vote;  /* the view in which corosync counts the vote; 0 if there is none */
-	bit marked, by_outage; /* the peers honor a mark for that vote; it was cast in outage mode */
-	bit slot_ended, slot_mode, slot_promised
+/* A set of nodes is a bit mask. A list of nodes has the first `size` of A, B, C and D. */
+#define count(set)	(((set) & 1) + ((set) >> 1 & 1) + ((set) >> 2 & 1) + ((set) >> 3 & 1))
+#define is_majority(set, nodes)	(2 * count((set) & ((1 << (nodes)) - 1)) > (nodes))
+#define is_minority(set, nodes)	is_majority(~(set), nodes)
+#define NO_MARK		31 /* neutral in an intersection, and not part of any view */
+#define covers(mark, set) (((mark) & ~(set)) == 0)
+
+/* `current`: the writer's daemon is still running. `releases`: the block names the peer's current one. */
+typedef Block { byte mark = NO_MARK, size; bit flag, current, releases, unregistered, leaving, lists_peer };
+
+/* A block on the disk or in a read. The peer has not read it (`changed`), or not even its daemon. */
+typedef Slot { Block block; bit changed, new_daemon, expired };
+typedef Guard {
+	byte counted;		/* the nodes common to all views in which the vote may count */
+	Block write;		/* the block that is being written */
+	bit has_read, inherited, completed, checked, given, alone;
+	Block peer;		/* the other node's newest block */
+	bit readable, expired, fenced;
+	bit round_trip;		/* a message that was sent after reading that block has returned */
+	bit left, registered;	/* from corosync: the peer's daemon has left; this one has registered */
+	byte announced_size;
+	bit allowed, announced, ready, released, stopped, left_peer;
+	bit recalls_release, recalls_stop /* from the previous daemon, and the ring ID is the same */
 };
-Node all[3];
-byte i, choice;
-bit a_has_voted;
-hidden byte k, others, promising;
-#define n		all[i]
+typedef Corosync {
+	byte members;
+	byte vote;		/* the view in which the vote counts; 0 if there is none */
+	bit unmarked;		/* it was cast in outage mode after the last block reached the disk */
+	bit leave_sent;		/* the leave of an earlier daemon has not been delivered yet */
+	byte leaves_due		/* leaves of the peer that the guard has yet to observe */
+};
+typedef Node {
+	byte size;		/* of its list of nodes */
+	bit writing, reading, unreadable;
+	Slot read;
+	bit result		/* its fencing has succeeded, for the peer's daemon that it read last */
+};
+
+Guard guards[2];
+Corosync corosyncs[2];
+Node nodes[2];
+Slot disk[2];
+byte i, choice;			/* the current event: its node, and its input */
+bit wants_cast, b_has_voted;
+hidden byte goal_is_unreachable, casts, blocked, by_outage, shows_ready;
+hidden Block blank;
+#define g		guards[i]
+#define cs		corosyncs[i]
+#define n		nodes[i]
+#define own		disk[i]
 #define me		(1 << i)
-#define it		(1 << k)
-#define peers		(nodes & ~me)
-#define is_pair		(nodes == 3)
-#define is_majority	(n.members == nodes || (!is_pair && n.members != me) || BROKEN(majority))
-#define wins		(is_majority || (n.entered && n.claim))
-#define blocked		(n.promised_to & ~n.members && !wins && !BROKEN(promise_binds))
-#define apart(k, view)	(all[k].vote && !(all[k].vote & (view)))
-#define conflicts(k)	(all[k].marked && apart(k, n.members))
-#define each_peer	for (k : 0 .. 2) { if :: !(peers & it) :: else ->
-#define done		fi }; skip
-#define when(test, action) if :: test -> action :: else fi
+#define outside		(!(cs.members & 2 >> i))
+#define first_ring	(!memberships[i] || memberships[i] >> me & 1 -> me : (memberships[i] >> (me | 4) & 1 -> me | 4 : me | 8))
+#define is_pair		(n.size == 2)
+#define when(test, action) if :: (test) -> action :: else fi
+#define copy(to, from)	to.mark = from.mark; to.size = from.size; to.flag = from.flag; \
+			to.current = from.current; to.releases = from.releases; to.leaving = from.leaving; \
+			to.unregistered = from.unregistered; to.lists_peer = from.lists_peer
 
-inline vote_ends(node) { node.vote = 0; node.marked = 0; node.by_outage = 0 }
+/* ==== The guard ==== */
 
-inline peer_ends() {
-	n.ended = n.ended | it; n.promised_to = n.promised_to & ~it; n.claim = n.claim || (n.entered && is_pair)
+#define is_ready	(g.allowed && g.ready && g.announced_size == n.size)
+#define marked		(!g.fenced && !g.expired && (!g.readable || g.peer.mark != NO_MARK))
+#define conflicts	(outside && marked && !(g.readable && g.peer.mark & cs.members & ((1 << n.size) - 1)))
+
+#include "pair.pml"
+#include "majority.pml"
+
+#define outage_grant	(is_pair -> is_ready && pair_grant : (is_ready || BROKEN(ready_first)) && majority_grant)
+#define is_blocked	(outside && (pair_blocks || \
+			 (majority_blocks && !(may_vote_in_pair && BROKEN(both_rules_block)))))
+
+inline revoke() { g.checked = 0; g.given = 0; g.alone = 0 }
+
+inline limit_grant_to(mark_in_slot) {
+	when(!covers(mark_in_slot, cs.members), revoke());
+	when(!covers(mark_in_slot, me), g.alone = 0)
 }
 
-inline daemon_ends() {
-	n.on = 0; n.wrote = 0; n.ready = 0; n.mode = 0; n.entered = 0; n.claim = 0; n.promised_to = 0;
-	n.ended = 0; n.failed = 0; n.promised_by = 0; n.claimed_by = 0; n.fresh = 0; n.has_disk = 0
+inline try_grant() {
+	when(g.checked && !conflicts && (!is_blocked || BROKEN(blockers_revoke)),
+	     g.given = 1; g.alone = g.alone || cs.members == me)
 }
 
-/* Promises are not stored, so a daemon assumes the worst about its predecessor. */
+inline readiness_ends() {
+	g.ready = 0; g.stopped = g.stopped && BROKEN(flag_ends_news);
+	g.recalls_stop = g.recalls_stop && BROKEN(flag_ends_memory)
+}
+
+/* The bits of `choice` are what the protocol puts into the block. */
+#define WANTS_GRANT	1
+#define LISTS_PEER	2
+#define OMITS_FLAG	4
+#define SHUTS_DOWN	8
+inline stamp() {
+	g.write.mark = (choice & WANTS_GRANT -> cs.members : NO_MARK) &
+		       (BROKEN(mark_covers_vote) && !g.given -> NO_MARK : g.counted);
+	g.write.flag = g.allowed && !(choice & OMITS_FLAG); g.write.size = n.size; g.write.current = 1;
+	g.write.unregistered = !g.registered;
+	g.write.leaving = (choice & SHUTS_DOWN) != 0; g.write.lists_peer = g.write.leaving && !outside;
+	g.announced = g.write.flag; g.completed = 0;
+	when((!g.announced && !BROKEN(flag_ends_readiness)) ||
+	     (g.announced_size != n.size && !BROKEN(list_ends_readiness)), readiness_ends());
+	g.announced_size = n.size;
+	stamp_release(choice & LISTS_PEER);
+	limit_grant_to(g.write.mark);
+	n.writing = 1; CODE(stamp())
+}
+
+inline observe_read() {
+	when(!g.inherited && g.counted != NO_MARK &&
+	     (!(own.block.flag || g.announced) || BROKEN(inherit_unmarked_vote)), g.counted = own.block.mark);
+	g.inherited = 1; g.has_read = 1; g.readable = !n.unreadable; g.expired = n.read.expired;
+	when(n.read.changed, copy(g.peer, n.read.block); g.round_trip = 0;
+	     g.fenced = g.fenced && BROKEN(fencing_ends));
+	when(n.read.new_daemon && !BROKEN(result_names_daemon), n.result = 0);
+	limit_grant_to(own.block.mark);
+	g.checked = g.completed && !own.expired && covers(own.block.mark, cs.members);
+	if
+	:: !own.block.flag && !BROKEN(flag_ends_readiness) && !BROKEN(flag_read_back) -> readiness_ends()
+	:: (g.completed || BROKEN(flag_read_back)) && g.announced && g.announced_size == n.size ->
+		g.ready = g.ready || is_pair || unopposed
+	:: else
+	fi;
+	read_release(); apply_shutdown_record(); try_grant();
+	CODE(read_ends())
+}
+
+inline observe_result() {
+	n.result = 0; peer_has_stopped();
+	when(!g.fenced, g.fenced = 1; try_grant());
+	CODE(fenced())
+}
+
+/* The guard observes corosync and decides after every event. A node without the feature "votes" never
+ * casts, which saves states. It is taken to be voting whenever a cast would pass. */
+inline decide() {
+	apply_shutdown_record(); apply_memory();
+	blocked = is_blocked; by_outage = outage_grant; shows_ready = is_ready;
+	when(blocked && !BROKEN(blockers_revoke), revoke());
+	casts = !blocked && (by_outage || g.given) && (!g.left_peer || BROKEN(record_ends_casts));
+	when(!has(i, votes), cs.vote = casts * cs.members);
+	casts = casts && wants_cast;
+	when(casts, g.counted = cs.members; cs.vote = cs.members;
+	     when(by_outage, g.inherited = 1; cs.unmarked = has(i, ages)));
+	CODE(decide())
+}
+
+/* ==== Corosync, the daemon and the disk ==== */
+
+inline new_ring(set) {
+	cs.members = set; g.checked = 0; g.given = g.alone; g.round_trip = 0;
+	when(!BROKEN(memory_needs_same_ring), memory_ends());
+	when(!outside && BROKEN(join_releases_nothing), g.released = 1);
+	CODE(new_ring())
+}
+
+inline vote_ends() { cs.vote = 0; cs.unmarked = 0 }
+
+/* A write that fails may have landed or not. */
+inline write_ends(lands, succeeds) {
+	when(lands, own.new_daemon = own.new_daemon || !own.block.current; own.changed = 1; own.expired = 0;
+	     copy(own.block, g.write); cs.unmarked = 0);
+	g.completed = succeeds; copy(g.write, blank); n.writing = 0;
+	CODE(write_ends())
+}
+
+#define other disk[1 - i]
+inline read_begins() {
+	n.reading = 1; n.unreadable = choice; n.read.expired = other.expired;
+	when(!choice && other.changed, copy(n.read.block, other.block); n.read.changed = 1;
+	     n.read.new_daemon = other.new_daemon; other.changed = 0; other.new_daemon = 0);
+	CODE(read_begins())
+}
+
+inline io_ends() {
+	copy(n.read.block, blank); n.read.changed = 0; n.read.new_daemon = 0; n.read.expired = 0;
+	n.reading = 0; n.writing = 0; n.unreadable = 0
+}
+
+/* Assumption: a daemon that is ready from its start has a slot that says so, or else its peer has
+ * outage mode on and the same list of nodes. */
+#define peer_is_alike	(!has(1 - i, toggles) && !has(1 - i, three) && !has(1 - i, four))
+#define starts_ready	(is_pair && g.allowed && \
+			 ((own.block.flag && own.block.size == 2) || peer_is_alike || BROKEN(configured_alike)))
+
 inline daemon_starts() {
-	n.on = 1; n.promised_to = peers * !BROKEN(startup_promise); n.mode = !n.slot_ended && !BROKEN(startup_mode)
+	own.block.current = 0; guards[1 - i].peer.current = 0; nodes[1 - i].read.block.current = 0;
+	when(!BROKEN(release_names_daemon), other.block.releases = 0; guards[1 - i].write.releases = 0);
+	other.changed = 1; other.new_daemon = 1; cs.leaves_due = 0; n.result = n.result && BROKEN(own_fencing);
+	io_ends(); revoke(); copy(g.write, blank); copy(g.peer, blank);
+	g.counted = 0; g.has_read = 0; g.inherited = 0; g.completed = 0;
+	g.readable = 0; g.expired = 0; g.fenced = 0; g.round_trip = 0; g.left = 0;
+	g.registered = !cs.leave_sent && !g.recalls_release;
+	g.ready = starts_ready; g.announced = g.ready; g.announced_size = n.size;
+	g.released = 0; g.stopped = 0; g.left_peer = 0;
+	CODE(daemon_starts());
+	when(!cs.vote || !has(i, votes), g.counted = NO_MARK; CODE(withdraw()))
 }
 
-/* Read all slots, release promises, and write a heartbeat. */
-inline cycle() {
-	each_peer
-		n.ended = n.ended & ~it;
-		if
-		:: !n.wrote
-		:: all[k].slot_ended -> peer_ends()
-		:: n.fresh & it && (!all[k].slot_mode || BROKEN(mode_flag)) ->
-			n.promised_to = (all[k].slot_promised && !BROKEN(promised_flag) -> n.promised_to & ~it : 0)
-		:: else
-		fi;
-		when(all[k].has_disk, all[k].fresh = all[k].fresh | me);
-		/* Assumption: the members learn that the disk is back before they hear a later promise. */
-		when(!is_pair && !BROKEN(retraction_arrives),
-		     all[k].failed = all[k].failed & ~me; all[k].promised_by = all[k].promised_by & ~me)
-	done;
-	n.ready = n.wrote; n.wrote = 1; n.has_disk = 1; n.marked = n.vote != 0;
-	n.slot_ended = 0; n.slot_mode = n.mode; n.slot_promised = !is_pair && n.promised_to
+/* Assumption: the peer's leave does not reach the corosync that this node runs after a reset. */
+inline boots() {
+	when(BROKEN(memory_ends_at_boot), recall()); when(!BROKEN(memory_ends_at_boot), memory_ends());
+	when(!BROKEN(power_fencing), vote_ends());
+	cs.members = first_ring; cs.leave_sent = 0; CODE(boots());
+	daemon_starts()
+}
+#define may_be_reset(k)	(!corosyncs[1 - (k)].leave_sent || BROKEN(leave_precedes_reset))
+
+#define idle		(!n.writing && !n.reading)
+/* Assumption: once a fenced node has written again, its slot is readable until that block is seen. */
+#define hidden_boot	((n.result || g.fenced) && other.new_daemon && other.block.current && !BROKEN(fenced_slot_readable))
+#define has_size(k)	(has(i, two) * ((k) == 2) + has(i, three) * ((k) == 3) + has(i, four) * ((k) == 4))
+#define option(value, test) if :: skip :: (test) -> choice = choice | value fi
+#define votes_alone(k)	(corosyncs[k].vote == 1 << (k))
+
+/* Reset the variables that cannot have an effect any more, which saves most of the states. */
+inline forget() {
+	g.checked = g.checked && has(i, fences) && !g.fenced;
+	other.changed = other.changed || !(n.result || g.fenced || has(1 - i, leaves));
+	other.new_daemon = other.new_daemon && has(i, fences);
+	other.block.releases = other.block.releases && (!g.released || BROKEN(release_names_daemon));
+	g.peer.releases = 0; g.expired = 0; g.left = g.left && has(1 - i, writes_record);
+	when(!g.peer.leaving && !n.reading && other.changed, g.peer.mark = NO_MARK)
 }
 
-/* Make a promise if that is wanted and allowed. Then either tell the members, or act on their last
- * messages. Doing only one of the two lets messages be delayed, and cross each other. */
-inline exchange(wants_promise, wants_claim, sends) {
-	when(!n.entered, n.claim = is_pair && wants_claim && (n.claim || !n.promised_to || BROKEN(claim_before_promise)));
-	others = peers & ~n.ended | n.failed;
-	promising = wants_promise && n.ready && !n.has_disk && !(others & ~(n.members & n.failed));
-	when(promising, n.promised_to = n.promised_to | others; n.ended = n.ended & ~others; n.fresh = 0; n.mode = 1);
-	when(!sends && promising && !n.entered && (!(others & ~n.promised_by) || BROKEN(all_promise)),
-	     n.claim = is_pair && (!others || (n.claim && (!n.claimed_by || BROKEN(peer_does_not_claim))));
-	     n.entered = n.claim || is_majority);
-	each_peer
-		when(sends && all[k].on && all[k].members == n.members,
-		     all[k].failed = all[k].failed & ~me | me * !n.has_disk;
-		     when(!n.has_disk && !BROKEN(heard_peer_runs), all[k].ended = all[k].ended & ~me);
-		     all[k].promised_by = all[k].promised_by & ~me;
-		     all[k].claimed_by = all[k].claimed_by & ~me;
-		     when(promising && n.failed & it && (all[k].mode || BROKEN(promise_is_recent)),
-			  all[k].promised_by = all[k].promised_by | me; all[k].claimed_by = me * n.claim))
-	done
+inline check_goals() {
+	b_has_voted = BROKEN(vote_after_release) && (b_has_voted || (votes_alone(1) && guards[1].stopped));
+	REACH(vote_without_any_read, votes_alone(0) && !guards[0].has_read);
+	REACH(vote_after_leave, votes_alone(0) && !guards[0].has_read && guards[0].left);
+	REACH(vote_after_record, votes_alone(0) && guards[0].stopped && guards[0].peer.leaving);
+	REACH(vote_from_memory, i == 0 && votes_alone(0) && g.stopped && !g.has_read && !g.fenced);
+	REACH(vote_after_release, b_has_voted && votes_alone(0) && !guards[0].stopped);
+	REACH(vote_in_majority, cs.vote && !g.given && outside && by_outage);
+	REACH(vote_in_half, cs.vote && outside && !g.fenced && guards[1 - i].ready && count(cs.members) == 2);
+	REACH(vote_after_fencing, cs.vote == me && g.peer.flag)
 }
 
 init {
 	d_step {
-		c_code { sscanf(getenv("MODEL_NODES"), "%d %d %d %d %d %d", features, memberships, features + 1,
-				memberships + 1, features + 2, memberships + 2); broken = atoi(getenv("MODEL_BROKEN")); };
-		nodes = (features[2] -> 7 : 3);
-		for (i : 0 .. 2) { n.members = nodes; n.on = nodes >> i & 1; n.wrote = n.on; n.ready = n.on; n.has_disk = n.on }
-		i = 0
+		CODE(configure());
+		for (i : 0 .. 1) {
+			n.size = (has(i, four) -> 4 : (has(i, three) -> 3 : 2));
+			own.block.size = n.size; g.allowed = 1; cs.members = first_ring
+		}
+		for (i : 0 .. 1) { daemon_starts(); decide() }
+		i = 0; CODE(event_ends())
 	}
 end:	do
 	:: atomic {
-		if :: i = 0 :: i = 1 :: !is_pair -> i = 2 fi;
+		if :: i = 0 :: i = 1 fi;
 		if
-		:: d_step { n.has_disk || (n.on && has(regains_disk)) -> printf("event: %d runs a cycle\n", i); cycle() }
-		:: d_step { n.has_disk -> printf("event: %d loses the disk\n", i); n.has_disk = 0 }
-		:: n.on -> if :: choice = 0 :: choice = 1 :: choice = 5
-			      :: is_pair -> choice = 2 :: is_pair -> choice = 3 :: is_pair -> choice = 7 fi;
-			d_step { exchange(choice % 2, choice / 2 % 2, (choice < 4));
-				 printf("event: %d promises %d, claims %d, has entered %d, sends %d\n",
-					i, promising, n.claim, n.entered, choice < 4) }
-		:: d_step { n.has_disk && n.mode -> printf("event: %d leaves outage mode\n", i);
-			n.claim = n.claim && !n.entered; n.entered = 0; n.mode = 0; n.by_outage = 0;
-			when(!BROKEN(promise_is_recent), n.promised_by = 0; n.claimed_by = 0) }
-		:: d_step { has(votes) && n.entered && wins -> printf("event: %d casts in outage mode\n", i);
-			n.vote = n.members; n.by_outage = 1 }
-		:: d_step { has(votes) && n.has_disk && !blocked && !conflicts(0) && !conflicts(1) && !conflicts(2) ->
-			printf("event: %d casts by the disk\n", i); n.vote = n.members; n.marked = 1 }
-		:: d_step { n.marked && !n.has_disk -> printf("event: the mark of %d expires\n", i);
-			n.marked = 0; n.vote = n.vote * n.by_outage }
-		:: if :: choice = me :: choice = 3 :: choice = 5 :: choice = 6 :: choice = 7 fi;
-			d_step { when(memberships[i] >> choice & 1, printf("event: membership %d\n", choice);
-				for (k : 0 .. 2) { when(choice & it, all[k].members = choice; vote_ends(all[k]);
-					all[k].failed = 0; all[k].promised_by = 0; all[k].claimed_by = 0) }; skip) }
-		:: d_step { n.on && has(crashes) -> printf("event: %d crashes and restarts\n", i); daemon_ends(); daemon_starts() }
-		:: d_step { n.on && has(stops) -> printf("event: %d stops or is fenced\n", i);
-			daemon_ends(); vote_ends(n); n.slot_ended = 1 }
-		:: d_step { !n.on -> printf("event: %d starts\n", i); daemon_starts() }
-		:: d_step { n.on && !n.has_disk && (n.wrote || BROKEN(write_before_release)) ->
-			printf("event: %d learns which peers have ended\n", i);
-			each_peer when(!all[k].on, peer_ends(); n.ready = n.ready && (is_pair || BROKEN(read_after_end))) done }
+		/* The arbitrary policy. A vote in a view with both A and B is harmless, and is left out. */
+		:: has(i, votes) && outside && (g.given || g.ready || BROKEN(ready_first)) -> wants_cast = 1
+		:: d_step { g.counted != NO_MARK -> vote_ends(); g.counted = NO_MARK; CODE(withdraw()) }
+		:: idle && g.has_read ->
+			option(WANTS_GRANT, has(i, uses_disk) && outside); option(LISTS_PEER, is_pair);
+			option(OMITS_FLAG, has(i, drops_flag)); option(SHUTS_DOWN, has(i, writes_record));
+			d_step { stamp(); when(!has(i, slow_writes), write_ends(1, 1)) }
+		:: idle -> option(1, has(i, bad_slots) && !hidden_boot);
+			d_step { read_begins(); when(!has(i, slow_reads), observe_read(); io_ends()) }
+
+		/* The disk. A mark expires only when its node has no grant, and no vote that the mark covers. */
+		:: n.writing -> if :: choice = 3 :: choice = 1 :: choice = 0 fi;
+			d_step { write_ends((choice % 2), (choice / 2)) }
+		:: d_step { n.reading -> observe_read(); io_ends() }
+		:: d_step { has(i, ages) && !n.writing && !own.expired && (!cs.vote || cs.unmarked || !has(i, votes)) ->
+			own.expired = 1; revoke(); CODE(mark_expires()) }
+
+		/* The configuration. */
+		:: d_step { has(i, toggles) -> g.allowed = !g.allowed }
+		:: d_step { has_size(n.size - 1) -> n.size-- }
+		:: d_step { has_size(n.size + 1) -> n.size++ }
+
+		/* Corosync. A node gets each of its memberships at any time. */
+		:: memberships[i] -> choice = me; option(3, memberships[i] >> 3 & 1); option(4, memberships[i] >> 4); option(8, memberships[i] >> 8);
+			d_step { when(memberships[i] >> choice & 1, new_ring(choice)) }
+		:: d_step { !g.registered && !cs.leave_sent -> g.registered = 1 }
+
+		/* A leave reaches the peer's daemon only if that has joined the group, after its predecessor's
+		 * leave. A later message of this node, or of the peer, is observed after it. */
+		:: cs.leave_sent -> option(1, !outside && !corosyncs[1 - i].leave_sent &&
+						   corosyncs[1 - i].leaves_due <= has(i, slow_leaves));
+			d_step { cs.leave_sent = 0; g.registered = 1;
+				 corosyncs[1 - i].leaves_due = corosyncs[1 - i].leaves_due + choice }
+		:: d_step { cs.leaves_due -> cs.leaves_due--; CODE(leave_arrives()); hear_leave() }
+		:: d_step { g.left -> g.left = 0 }
+		:: d_step { has(1 - i, leaves) && !outside && !g.round_trip &&
+			    !cs.leaves_due && !cs.leave_sent ->
+			g.round_trip = 1; CODE(round_trip()) }
+
+		/* Restarts and fencing. A daemon that leaves has unregistered the quorum device. */
+		:: d_step { has(i, daemon_restarts) && !n.writing -> recall(); daemon_starts() }
+		:: d_step { has(i, leaves) && !n.writing && g.registered ->
+			vote_ends(); cs.leave_sent = 1; recall(); daemon_starts() }
+		:: d_step { has(i, reboots) && may_be_reset(i) -> boots() }
+		:: d_step { has(1 - i, fences) && may_be_reset(i) -> nodes[1 - i].result = 1; CODE(fencing_begins()); boots() }
+		:: d_step { n.result -> observe_result() }
 		fi;
 		d_step {
-			assert(!n.vote || (!apart(0, n.vote) && !apart(1, n.vote) && !apart(2, n.vote)));
-			when(BROKEN(no_progress), a_has_voted = a_has_voted || (all[0].by_outage && all[0].vote != nodes);
-			     assert(!a_has_voted || (is_pair && all[1].vote != 2)));
-			for (i : 0 .. 2) { when(!n.promised_to, n.fresh = 0); when(n.entered, n.promised_by = 0; n.claimed_by = 0) }
-			i = 0; choice = 0
+			decide();
+			assert(!corosyncs[0].vote || !corosyncs[1].vote || corosyncs[0].vote & corosyncs[1].vote);
+			check_goals();
+			for (i : 0 .. 1) { forget() }
+			i = 0; choice = 0; wants_cast = 0; CODE(event_ends())
 		}
 	}
 	od
 }
+
+c_track "&saved" "sizeof(saved)" "UnMatched"

@@ -86,7 +86,8 @@ kill_by_unit() {
 kill_by_lockstep() {
 	local configuration=${fields[$name Lockstep]}
 	mv "$dir/qdiskd/guard" "$dir" || return
-	guard_link "$dir" -O0 || { echo "does not compile"; return; }
+	guard_compile "$dir" -O0 || { echo "does not compile"; return; }
+	verifier_link "$(model_of "$configuration")" "$dir" "$dir/pan" || { echo "does not link"; return; }
 	refute "$dir" "$configuration" ""
 	if [ "$result" = difference ]; then
 		echo "killed by a difference in $configuration"
