@@ -226,6 +226,10 @@ CASE(next_daemon_knows_that_peer_has_joined, alone, is(guard.outage.joined, fals
      change_membership(N1 | N2), change_membership(N1), restart_daemon(),
      is(guard.outage.joined, true))
 
+CASE(next_daemon_knows_that_peer_cannot_count_earlier_corosync, survivor,
+     qd_guard_observe_power_off(&guard, 2), restart_daemon(), is(guard.process.met, N1),
+     register_device(), is(guard.process.met, N1 | N2))
+
 TEST(memory_of_another_peer_is_ignored)
 {
 	uint64_t memory;
