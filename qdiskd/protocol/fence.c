@@ -384,7 +384,7 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 	if (m->poison_pill_active)
 		poison_pill_step(s, id, in, out);
 	if (s->role != QD_STATE_MASTER && !qd_in_outage_mode(s))
-		m->fence_wanted = false; /* a request lapses with the master role */
+		m->fence_wanted = m->poison_pill_wanted = false; /* they lapse with the role */
 
 	/* A request that has not been started also lapses with the turn. */
 	if (s->turn.over && !m->fencing)

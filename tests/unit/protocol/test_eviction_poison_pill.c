@@ -212,6 +212,22 @@ TEST(poison_pill_request_runs_no_agent_and_waits_full_time, armed)
 	assert_int_equal(qd_fence_check(&m.s, 3, true), QD_FENCE_STATUS_DONE);
 }
 
+/* Node 1 loses the master role before it has served the request, and is later elected again. */
+TEST(lapsed_poison_pill_request_does_not_replace_fence_agents, armed)
+{
+	m.s.params.poison_pill = false;
+	ask(3, true);
+	m.s.role = QD_STATE_RUN;
+	cycle();
+	m.acking = qd_bit(2) | qd_bit(3);
+	cycles(TKO + UPGRADE_WAIT + MASTER_WAIT);
+	assert_int_equal(m.s.role, QD_STATE_MASTER);
+	assert_int_equal(m.evictions, 0);
+	stop_heartbeats(3, TKO + 2);
+	assert_int_equal(m.logged[QD_LOGMSG_FENCE_START], 1);
+	assert_int_equal(m.fences, 1);
+}
+
 /* Fail reads for long enough that this node reports a disk failure, but remains master. */
 static void disk_fails_briefly(void)
 {
