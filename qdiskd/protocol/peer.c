@@ -208,7 +208,7 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		 * run twice, so the eviction carries over to the new incarnation. Otherwise
 		 * forget the eviction, so that a delayed write of the old incarnation cannot get
 		 * the new one fenced. */
-		if (m->survived_fencing)
+		if (m->survived_fencing && m->evicted)
 			m->evicted_incarnation = b->incarnation;
 		else
 			m->evicted = false;

@@ -274,6 +274,22 @@ TEST(peer_that_survived_fencing_is_fenced_in_new_incarnation_until_it_boots, fen
 	assert_int_equal(m.fences + m.evictions, 0);
 }
 
+/* Node 2 is master. Node 3 survives a fencing that no eviction has accompanied. */
+TEST(notice_for_new_incarnation_is_adopted_after_false_fencing_without_eviction, master)
+{
+	m.s.role = QD_STATE_RUN;
+	peer_is_master(2, 7);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	cycle();
+	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1);
+	writes_again(0xBEEF);
+	cycles(2);
+	assert_false(qd_peer_evicted(peer_state(3)));
+	evict(3, 2, 0xBEEF);
+	cycle();
+	assert_true(qd_peer_evicted(peer_state(3)));
+}
+
 CASE(fencing_without_method_is_retried_for_undead_peer, master_fencing_node_3,
      fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_UNDEFINED), writes_again(PEER_INCARNATION(3)),
      cycles(2), is(m.fences, 2))
