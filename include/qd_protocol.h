@@ -519,8 +519,14 @@ enum qd_reboot_evidence qd_peer_reboot_evidence(const struct qd_peer *peer, uint
 /** Return true if the peer's current incarnation has been evicted. */
 static inline bool qd_peer_evicted(const struct qd_peer *peer)
 {
-	return peer->evicted && peer->block_valid &&
+	return peer->eviction != QD_EVICTION_NONE && peer->block_valid &&
 	       peer->evicted_incarnation == peer->block.incarnation;
+}
+
+/** Return true if this node has a fencing operation in progress against the peer. */
+static inline bool qd_peer_being_fenced(const struct qd_peer *peer)
+{
+	return peer->fence_op == QD_FENCE_OP_AGENT || peer->fence_op == QD_FENCE_OP_POISON_PILL;
 }
 
 /**

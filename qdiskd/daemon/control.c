@@ -242,11 +242,11 @@ static bool may_wait(const struct request *q, enum qd_fence_status answer)
 	request_record(q);
 	if (fence_awaited(&q->d->fence, q->id, daemon_now_ms()))
 		return true;
-	if (m->poison_pill_active)
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL)
 		return true;
 
 	/* Poison-pill fencing starts at the next tick. */
-	return m->fence_wanted && m->poison_pill_wanted;
+	return m->fence_request == QD_FENCE_REQUEST_POISON_PILL;
 }
 
 /* Return true if the daemon cannot fence the node, although the node's methods could. */

@@ -213,7 +213,7 @@ void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 		returns_cover(&d->fencing.returns, node_id,
 			      d->fencing.returns.started_in[node_id - 1]);
 	d->fencing.next[node_id - 1] = 0;
-	if (next != 0 && m->fencing && next == m->block.incarnation)
+	if (next != 0 && qd_peer_being_fenced(m) && next == m->block.incarnation)
 		fencing_start(d, node_id, next);
 	else if (!qd_has(d->fencing.superseded, node_id))
 		qd_engine_fenced(&d->engine, node_id, fenced, result,

@@ -169,7 +169,7 @@ static bool restart_would_harm(const struct daemon *d)
 	if (!s->cs.connected || s->cs.stalled || s->cs.syncing || fence_agents_running(&d->fence))
 		return true;
 	for_each_node (id, d->params.nodes) {
-		if (s->peer[id - 1].fencing)
+		if (qd_peer_being_fenced(&s->peer[id - 1]))
 			return true;
 	}
 	if (qd_coord_restart_votes_suffice(s))

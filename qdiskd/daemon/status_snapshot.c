@@ -153,7 +153,7 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
 {
 	const struct fence_job *now = fence_running_job(&d->fence, id);
 
-	if (m->poison_pill_active) {
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL) {
 		(void)snprintf(f->by, sizeof(f->by), "poison-pill");
 		f->since_ms = m->last_heartbeat_ms;
 	} else if (now) {
@@ -176,7 +176,7 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 	if (!m->fence_attempts)
 		return false;
 	if (qd_needs_first_hand_news(state, id))
-		return !m->fence_undefined && !m->fabric_fenced_incarnation;
+		return m->fence_op != QD_FENCE_OP_UNDEFINED && !m->fabric_fenced_incarnation;
 	if (!m->block_valid)
 		return false;
 
@@ -187,7 +187,7 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 		return false;
 
 	/* Without a fence method, there is nothing to retry. */
-	if (m->fence_undefined)
+	if (m->fence_op == QD_FENCE_OP_UNDEFINED)
 		return false;
 
 	/* The master fences evicted peers, and a bidder those that may be in outage mode. */
@@ -205,14 +205,14 @@ static void fencing_fill(struct status_node *row, const struct daemon *d,
 	const struct qd_peer *m = &state->peer[row->id - 1];
 
 	row->fencing.state = STATUS_FENCING_NONE;
-	if (!m->fencing && !fencing_retry_waits(d, state, row->id))
+	if (!qd_peer_being_fenced(m) && !fencing_retry_waits(d, state, row->id))
 		return;
 	row->fencing = (struct status_fencing){
-		.state = m->fencing ? STATUS_FENCING_RUNS : STATUS_FENCING_WAITS,
+		.state = qd_peer_being_fenced(m) ? STATUS_FENCING_RUNS : STATUS_FENCING_WAITS,
 		.tries = m->fence_attempts,
 		.next_ms = m->fence_next_ms,
 	};
-	if (m->fencing)
+	if (qd_peer_being_fenced(m))
 		fencing_by(&row->fencing, d, m, row->id);
 }
 

@@ -37,12 +37,7 @@ static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
-	m->evicted = true;
-	m->evicted_incarnation = m->block.incarnation;
-	m->evictor = s->params.node_id;
-	m->evicted_wall_s = wall_s;
-	m->up = false;
-	m->seen = 0;
+	eviction_record(m, m->block.incarnation, s->params.node_id, wall_s);
 	s->up &= ~qd_bit(id);
 
 	/* The block that publishes the notice must not allow the victim to vote. */
@@ -98,9 +93,10 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	const bool elsewhere = m->up && !qd_has(s->cs.members, id);
-	const bool agent_first = elsewhere && fences_by_agents(s) && !m->poison_pill_wanted;
+	const bool agent_first = elsewhere && fences_by_agents(s) &&
+				 m->fence_request != QD_FENCE_REQUEST_POISON_PILL;
 
-	return m->evict_next_tick || (m->fence_wanted && !agent_first);
+	return m->evict_next_tick || (fence_is_requested(m) && !agent_first);
 }
 
 /* Return true if the peer has been fenced, and its slot keeps other nodes from voting unless a notice
@@ -147,7 +143,7 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 		 * still applies, but the victim must be killed and fenced again. */
 		logmsg_add(out, QD_LOGMSG_NODE_UNDEAD, id, 0, 0);
 		logmsg_add(out, QD_LOGMSG_EVICTION_AGAIN, id, 0, 0);
-		m->fence_undefined = false;
+		fence_op_allow(m);
 		evict(s, id, wall_s);
 	}
 	cman_eviction_write(s, id, wall_s, out);
@@ -184,6 +180,15 @@ static void evict_dropped_peers(struct qd_state *s, const struct qd_input *in,
 	}
 }
 
+/* Return true if neither the peer's state nor a request can call for its eviction or fencing. */
+static bool peer_is_untroubled(const struct qd_peer *m)
+{
+	if (m->dead || !m->readable || m->eviction != QD_EVICTION_NONE || m->fenced)
+		return false;
+	return !fence_is_requested(m) && !m->evict_next_tick &&
+	       m->fence_op != QD_FENCE_OP_POISON_PILL;
+}
+
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	if (!in->tick) {
@@ -193,9 +198,8 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		if (!m->dead && !m->evicted && !m->fence_wanted && !m->evict_next_tick &&
-		    !m->poison_pill_active && !s->elect.bid_held && m->readable && !m->fenced)
-			continue; /* nothing to do for this peer */
+		if (peer_is_untroubled(m) && !s->elect.bid_held)
+			continue;
 		kill_step(s, id, out);
 		if (may_evict(s))
 			evict_peer(s, id, in->wall_s, out);
@@ -211,7 +215,7 @@ static bool notice_wanted(const struct qd_state *s, const struct qd_peer *m)
 {
 	/* Every node repeats a notice that has been on the disk, so that the notice outlives the
 	 * master's slot. */
-	if (m->eviction_published)
+	if (eviction_is_published(m))
 		return true;
 
 	/* Writing a notice for the first time resets the victim, so a master whose write has failed
@@ -233,7 +237,7 @@ qd_mask notices_to_publish(const struct qd_state *s)
 void notices_written(struct qd_state *s)
 {
 	for_each_node (id, s->own.block.ext.notices & peers(s))
-		peer_mut(s, id)->eviction_published = true;
+		eviction_record_notice(peer_mut(s, id), /* fenced */ false);
 }
 
 struct qd_eviction_notice qd_peer_notice(const struct qd_state *s, uint32_t id)

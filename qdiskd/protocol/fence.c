@@ -64,7 +64,7 @@ static bool fence_is_open(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!(s->params.fencing && fencer_is_usable(s)) && !m->fence_wanted)
+	if (!(s->params.fencing && fencer_is_usable(s)) && !fence_is_requested(m))
 		return false;
 
 	/* An operation applies to an incarnation, which only the peer's block can provide. */
@@ -72,7 +72,7 @@ static bool fence_is_open(const struct qd_state *s, uint32_t id)
 		return false;
 
 	/* Do not start a second operation, or retry if there is no means of fencing the peer. */
-	if (m->fencing || m->fence_undefined || peer_fabric_fenced(m))
+	if (m->fence_op != QD_FENCE_OP_IDLE || peer_fabric_fenced(m))
 		return false;
 	return !peer_fenced(m) || qd_needs_first_hand_news(s, id);
 }
@@ -137,10 +137,11 @@ static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 		return false;
 	if (unreadable_slot_blocks_vote(s, id, now_ms))
 		return true;
-	if (!m->fence_wanted && !may_fence_unrequested(s, id, now_ms))
+	if (!fence_is_requested(m) && !may_fence_unrequested(s, id, now_ms))
 		return false;
 	if (s->role == QD_STATE_MASTER)
-		return s->cs.connected && s->cs.quorate && (m->fence_wanted || peer_evicted(m));
+		return s->cs.connected && s->cs.quorate &&
+		       (fence_is_requested(m) || peer_evicted(m));
 	if (fences_for_master(s))
 		return peer_evicted(m);
 	if (!elect_won_but_held(s))
@@ -160,38 +161,25 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 			       const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
-	const bool succeeded = result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC;
 
 	s->fenced.victim = id;
 	s->fenced.result = result;
 	s->fenced.wall_s = in->wall_s;
 	s->fenced.ms = in->now_ms;
-
-	/* A peer that was fenced on request may not have been evicted yet; see
-	 * eviction_requested(). */
-	m->evict_next_tick = m->fence_wanted && !peer_evicted(m) && succeeded;
-	m->fencing = m->poison_pill_active = m->fence_wanted = m->poison_pill_wanted = false;
+	fence_op_end(m, result);
 	switch (result) {
 	case QD_FENCE_SUCCESS:
 		peer_record_off(s, id);
 		if (in->first_hand)
 			qd_guard_observe_stop(&s->guard, &s->params, id, in->fenced_incarnation);
-		m->fenced = true;
-		m->survived_fencing = false;
-		m->fenced_incarnation = m->block.incarnation;
 		if (qd_needs_first_hand_news(s, id))
 			m->fence_next_ms = in->now_ms + fence_pause_ms(m->fence_attempts);
 		logmsg_add(out, QD_LOGMSG_FENCE_OK, id, 0, 0);
 		break;
 	case QD_FENCE_FABRIC:
-		m->fabric_fenced_incarnation = m->block.incarnation;
-
-		/* That cannot be recorded if no block has been read, and must not be repeated. */
-		m->fence_undefined = m->fence_undefined || !m->block_valid;
 		logmsg_add(out, QD_LOGMSG_FENCE_FABRIC, id, 0, 0);
 		break;
 	case QD_FENCE_UNDEFINED:
-		m->fence_undefined = true;
 		logmsg_add(out, QD_LOGMSG_FENCE_UNDEFINED, id, 0, 0);
 		break;
 	case QD_FENCE_NONE:
@@ -212,9 +200,9 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 	m = peer_of(s, in->fenced_node);
 
 	/* The peer may be running, so it must be fenced again if that is still needed. */
-	if (m->fencing && qd_has(s->outage.rejoined, in->fenced_node) &&
+	if (qd_peer_being_fenced(m) && qd_has(s->outage.rejoined, in->fenced_node) &&
 	    in->fenced == QD_FENCE_SUCCESS) {
-		peer_mut(s, in->fenced_node)->fencing = false;
+		fence_op_cancel(peer_mut(s, in->fenced_node));
 		logmsg_add(out, QD_LOGMSG_FENCE_DROPPED, in->fenced_node, 0, 0);
 		return;
 	}
@@ -348,12 +336,10 @@ static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
 	struct qd_action *a;
 
 	s->outage.rejoined &= ~qd_bit(id);
-	m->fencing = true;
-	m->fenced = false; /* the earlier fencing was not first-hand */
-	m->poison_pill_active = s->params.poison_pill || m->poison_pill_wanted;
-	m->fence_attempts++;
+	fence_op_begin(m,
+		       s->params.poison_pill || m->fence_request == QD_FENCE_REQUEST_POISON_PILL);
 	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, 0);
-	if (m->poison_pill_active)
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL)
 		return;
 	a = action_add(out, QD_ACT_FENCE);
 	a->node = id;
@@ -372,23 +358,25 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 	struct qd_peer *m = peer_mut(s, id);
 
 	/* Cancel the wait if a reload has switched to another means of fencing. */
-	if (m->poison_pill_active && !s->params.poison_pill && !m->poison_pill_wanted)
-		m->fencing = m->poison_pill_active = false;
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL && !s->params.poison_pill &&
+	    m->fence_request != QD_FENCE_REQUEST_POISON_PILL)
+		fence_op_cancel(m);
 
 	/* Cancel it too if this node is neither master nor bidding. Another node may then be master
 	 * and send the victim liveness acks, which allow it to keep petting its watchdog. */
-	if (m->poison_pill_active && s->role != QD_STATE_MASTER && !s->elect.bidding)
-		m->fencing = m->poison_pill_active = false;
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL && s->role != QD_STATE_MASTER &&
+	    !s->elect.bidding)
+		fence_op_cancel(m);
 	if (fence_due(s, id, in->now_ms) && !s->self.heartbeat_lapsed && !s->stop.wanted)
 		fence_start(s, id, out);
-	if (m->poison_pill_active)
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL)
 		poison_pill_step(s, id, in, out);
 	if (s->role != QD_STATE_MASTER && !qd_in_outage_mode(s))
-		m->fence_wanted = m->poison_pill_wanted = false; /* they lapse with the role */
+		fence_request_drop(m); /* a request lapses with the master role */
 
 	/* A request that has not been started also lapses with the turn. */
-	if (s->turn.over && !m->fencing)
-		m->fence_wanted = m->poison_pill_wanted = false;
+	if (s->turn.over && !qd_peer_being_fenced(m))
+		fence_request_drop(m);
 }
 
 /* ---- Fencing on request ---- */
@@ -414,19 +402,21 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 		return QD_FENCE_STATUS_FABRIC_FENCED;
 	if (!s->params.fencing && !poison_pill)
 		return QD_FENCE_STATUS_OFF;
-	if (m->fence_wanted)
+	if (fence_is_requested(m))
 		return QD_FENCE_STATUS_IN_PROGRESS;
 
 	/* A running operation covers the request, except that a poison pill may be added to a
 	 * running agent. */
-	if (m->fencing && (m->poison_pill_active || !poison_pill))
+	if (m->fence_op == QD_FENCE_OP_POISON_PILL ||
+	    (m->fence_op == QD_FENCE_OP_AGENT && !poison_pill))
 		return QD_FENCE_STATUS_IN_PROGRESS;
 
 	/* Outage mode has no master, so any quorate node may fence. */
 	if (qd_in_outage_mode(s) && !poison_pill) {
 		if (!s->cs.quorate || s->stop.wanted)
 			return QD_FENCE_STATUS_NO_QUORUM;
-		return m->fence_undefined ? QD_FENCE_STATUS_UNDEFINED : QD_FENCE_STATUS_ALLOWED;
+		return m->fence_op == QD_FENCE_OP_UNDEFINED ? QD_FENCE_STATUS_UNDEFINED
+							    : QD_FENCE_STATUS_ALLOWED;
 	}
 	if (s->role != QD_STATE_MASTER) {
 		if (s->master == 0)
@@ -446,27 +436,16 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 		return QD_FENCE_STATUS_UNSEEN;
 	if ((poison_pill || s->params.poison_pill) && !surely_armed(m))
 		return QD_FENCE_STATUS_UNARMED;
-	if (m->fence_undefined && !poison_pill)
+	if (m->fence_op == QD_FENCE_OP_UNDEFINED && !poison_pill)
 		return QD_FENCE_STATUS_UNDEFINED;
 	return QD_FENCE_STATUS_ALLOWED;
 }
 
 void fence_requested(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
-	struct qd_peer *m;
-
 	if (qd_fence_check(s, in->fenced_node, in->poison_pill) != QD_FENCE_STATUS_ALLOWED)
 		return;
-	m = peer_mut(s, in->fenced_node);
-	m->fence_wanted = true;
-	m->poison_pill_wanted = in->poison_pill;
-	m->fence_undefined = false;
-
-	/* A poison pill must also stop a node that is only fabric-fenced. */
-	m->fabric_fenced_incarnation = 0;
-
-	/* If an agent is already running, wait for the watchdog in parallel. */
-	m->poison_pill_active = m->fencing && in->poison_pill;
+	fence_request_record(peer_mut(s, in->fenced_node), in->poison_pill);
 	logmsg_add(out, QD_LOGMSG_FENCE_WANTED, in->fenced_node, 0, 0);
 }
 

@@ -54,6 +54,13 @@ static inline const struct qd_peer *peer_of(const struct qd_state *s, uint32_t i
 	return &s->peer[id - 1];
 }
 
+/** Mark the peer as down. It needs more than tko_up new heartbeats to be up again. */
+static inline void peer_down(struct qd_peer *m)
+{
+	m->up = false;
+	m->seen = 0;
+}
+
 /** Return true if a node in this state takes part in the protocol and must write heartbeats. */
 static inline bool state_is_active(enum qd_node_state state)
 {
@@ -212,8 +219,61 @@ static inline void peer_record_off(struct qd_state *s, uint32_t id)
 	qd_guard_observe_power_off(&s->guard, id);
 }
 
+/** Return true if a notice of the peer's eviction is known to have reached the disk. */
+static inline bool eviction_is_published(const struct qd_peer *m)
+{
+	return m->eviction == QD_EVICTION_PUBLISHED || m->eviction == QD_EVICTION_NOTICE_FENCED;
+}
+
+/** Return true if a user has requested that the peer be fenced, by any means. */
+static inline bool fence_is_requested(const struct qd_peer *m)
+{
+	return m->fence_request != QD_FENCE_REQUEST_NONE;
+}
+
+/**
+ * Record that the node `evictor` has evicted an incarnation of the peer, and mark the peer as down.
+ *
+ * @param wall_s  the time of the eviction, in seconds since 1970
+ */
+void eviction_record(struct qd_peer *m, uint64_t incarnation, uint32_t evictor, uint64_t wall_s);
+
+/**
+ * Record that a notice of that eviction is on the disk. Does nothing if the peer is not evicted.
+ *
+ * @param fenced  true if the notice was read, and proves that the peer has been fenced
+ */
+void eviction_record_notice(struct qd_peer *m, bool fenced);
+
+/** Record a request that qd_fence_check() has allowed. */
+void fence_request_record(struct qd_peer *m, bool poison_pill);
+
+/** Forget the request, if there is one. An operation in progress continues. */
+void fence_request_drop(struct qd_peer *m);
+
+/** Record the start of an operation. Asserts that the state is QD_FENCE_OP_IDLE. */
+void fence_op_begin(struct qd_peer *m, bool poison_pill);
+
+/** Stop waiting for the operation in progress, if there is one. A running agent is not stopped. */
+void fence_op_cancel(struct qd_peer *m);
+
+/** Allow another attempt, even if an earlier one found no means of fencing the peer. */
+void fence_op_allow(struct qd_peer *m);
+
+/**
+ * Record a result for the peer's current incarnation, which ends the operation and the request. There
+ * need be neither, because an administrator or fence_qdisk can report a result at any time.
+ */
+void fence_op_end(struct qd_peer *m, enum qd_fence_result result);
+
 /** Return the delay after `attempts` attempts. It doubles with each attempt, up to a maximum. */
 uint64_t fence_pause_ms(uint32_t attempts);
+
+/** Begin anew for the peer's next incarnation, whose first block is `b`. */
+void fence_state_restart(struct qd_peer *m, const struct qd_block *b);
+
+/** Forget that the peer has been fenced or fabric-fenced, because it may have returned unnoticed. */
+void fence_success_forget(struct qd_peer *m);
 
 /**
  * Revoke the successful fencing of a peer that has written another heartbeat, so that it is fenced

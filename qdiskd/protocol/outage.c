@@ -135,8 +135,8 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 		struct qd_peer *m = peer_mut(s, id);
 
 		s->outage.rejoined |= qd_bit(id) & ~s->cs.members;
-		m->fenced = false;
-		m->fabric_fenced_incarnation = m->fence_next_ms = m->fence_attempts = 0;
+		fence_success_forget(m);
+		m->fence_next_ms = m->fence_attempts = 0;
 	}
 }
 

@@ -66,7 +66,8 @@ static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_a
 	struct qd_race *race = &s->outage.race;
 	const uint32_t id = rival(s, in->now_ms);
 
-	if (!id || peer_of(s, id)->fencing || in->now_ms < peer_of(s, id)->fence_next_ms) {
+	if (!id || qd_peer_being_fenced(peer_of(s, id)) ||
+	    in->now_ms < peer_of(s, id)->fence_next_ms) {
 		*race = (struct qd_race){ 0 };
 		return;
 	}
@@ -83,7 +84,7 @@ static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_a
 static void requests_step(struct qd_state *s, struct qd_actions *out)
 {
 	for_each_node (id, s->outage.active && !s->stop.wanted ? peers(s) : 0) {
-		if (peer_of(s, id)->fence_wanted)
+		if (fence_is_requested(peer_of(s, id)))
 			fence_by_agent(s, id, out);
 	}
 }

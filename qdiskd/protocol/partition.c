@@ -49,7 +49,7 @@ static qd_mask eligible_peers(const struct qd_state *s)
 
 		if (!m->block.has_ext || m->missed > MISSED_MAX)
 			continue;
-		if (m->fencing || peer_fenced(m) || peer_fabric_fenced(m))
+		if (qd_peer_being_fenced(m) || peer_fenced(m) || peer_fabric_fenced(m))
 			continue;
 		if (peer_is_running(m) || peer_is_live_master(m))
 			eligible |= qd_bit(id);

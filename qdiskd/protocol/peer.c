@@ -34,33 +34,22 @@ bool peer_may_be_master(const struct qd_peer *m)
 	return !m->timed_out && !peer_evicted(m) && !peer_fenced(m);
 }
 
-/* Mark the peer as down. It needs more than tko_up new heartbeats to be up again. */
-static void peer_down(struct qd_peer *m)
-{
-	m->up = false;
-	m->seen = 0;
-}
-
 /* The peer has a new incarnation. Drop the verdicts and fencing attempts that concerned the old
  * one. */
-static void peer_new_incarnation(struct qd_peer *m, uint32_t id, struct qd_actions *out)
+static void peer_new_incarnation(struct qd_peer *m, uint32_t id, const struct qd_block *b,
+				 struct qd_actions *out)
 {
 	const bool unsuccessful = m->fence_attempts && !peer_fenced(m) && !peer_fabric_fenced(m);
 
 	if (m->up)
 		logmsg_add(out, QD_LOGMSG_NODE_DOWN, id, 0, 0);
-	if (m->fencing || unsuccessful)
+	if (qd_peer_being_fenced(m) || unsuccessful)
 		logmsg_add(out, QD_LOGMSG_FENCE_DROPPED, id, 0, 0);
 	peer_down(m);
 	m->dead = false;
 	m->heartbeats_until_trusted = 0;
-	m->fencing = false;
-	m->fence_attempts = 0;
-	m->fence_undefined = false;
-	m->evict_next_tick = m->eviction_published = m->fencing_published = false;
-	m->poison_pill_active = m->fence_wanted = m->poison_pill_wanted = false;
-	m->fence_next_ms = 0;
 	m->bid_ticks = 0;
+	fence_state_restart(m, b);
 }
 
 /* Record a heartbeat that this node has not seen before. The caller has not yet stored the block
@@ -95,17 +84,6 @@ bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b)
 	return !peer_of(s, b->writer_id)->block.has_ext;
 }
 
-/* Record an eviction of incarnation `victim` that was found on the disk. */
-static void peer_record_eviction(struct qd_peer *m, uint64_t victim, uint32_t evictor,
-				 uint64_t wall_s)
-{
-	m->evicted = true;
-	m->evicted_incarnation = victim;
-	m->evictor = evictor;
-	m->evicted_wall_s = wall_s;
-	peer_down(m);
-}
-
 /* Process a block with which a master has overwritten the peer's own, as is done if either of them
  * runs CMAN's qdiskd. */
 static void peer_apply_overwrite(struct qd_state *s, uint32_t id, const struct qd_block *b,
@@ -125,11 +103,7 @@ static void peer_apply_overwrite(struct qd_state *s, uint32_t id, const struct q
 	 * declared dead. */
 	if (m->block.state != QD_STATE_EVICTED && !m->dead)
 		m->last_possible_pet_ms = in->now_ms;
-
-	/* A notice that this node has seen was for another incarnation. */
-	if (victim != m->block.incarnation)
-		m->eviction_published = m->fencing_published = false;
-	peer_record_eviction(m, victim, b->writer_id, b->wall_s);
+	eviction_record(m, victim, b->writer_id, b->wall_s);
 	m->block_valid = true;
 	m->block = *b;
 	m->block.incarnation = victim;
@@ -147,7 +121,7 @@ static bool fenced_since_corosync_start(const struct qd_state *s, const struct q
 		return false;
 
 	/* The fencing was already known then. */
-	if (peer_fenced(m) || m->fencing_published)
+	if (peer_fenced(m) || m->eviction == QD_EVICTION_NOTICE_FENCED)
 		return false;
 	return previous_read_ms >= s->guard.process.first_ms;
 }
@@ -167,17 +141,13 @@ static void peer_apply_notice(struct qd_state *s, uint32_t id,
 
 	/* This incarnation has had a successor, so its block is a delayed write. Its notice may
 	 * remain in the slot of a node that has stopped, and must not get the successor fenced. */
-	if (!m->evicted && m->evicted_incarnation == notice->incarnation)
+	if (m->eviction == QD_EVICTION_NONE && m->evicted_incarnation == notice->incarnation)
 		return;
 	if (!peer_evicted(m))
-		peer_record_eviction(m, notice->incarnation, notice->evictor, notice->wall_s);
-	m->eviction_published = true;
-	if (!fenced)
-		return;
-	if (fenced_since_corosync_start(s, m, previous_read_ms))
+		eviction_record(m, notice->incarnation, notice->evictor, notice->wall_s);
+	if (fenced && fenced_since_corosync_start(s, m, previous_read_ms))
 		peer_record_off(s, id);
-	m->fenced = m->fencing_published = true;
-	m->fenced_incarnation = notice->incarnation;
+	eviction_record_notice(m, fenced);
 }
 
 /* Process a valid block that the peer wrote itself. */
@@ -198,20 +168,10 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		m->heartbeats_until_trusted = 2;
 
 		/* The result of an operation that began without the disk names no incarnation. */
-		m->fencing = false;
+		fence_op_cancel(m);
 	} else if (!same_incarnation) {
-		peer_new_incarnation(m, id, out);
+		peer_new_incarnation(m, id, b, out);
 		peer_record_heartbeat(m, b, in->now_ms);
-		m->survived_fencing &= !(b->ext.flags & QD_EXT_BOOTED);
-
-		/* If the peer survived fencing and has not booted since, its services may now
-		 * run twice, so the eviction carries over to the new incarnation. Otherwise
-		 * forget the eviction, so that a delayed write of the old incarnation cannot get
-		 * the new one fenced. */
-		if (m->survived_fencing && m->evicted)
-			m->evicted_incarnation = b->incarnation;
-		else
-			m->evicted = false;
 	} else if (qd_block_heartbeat_seq(b) != qd_block_heartbeat_seq(&m->block)) {
 		/* A new heartbeat proves that a successful fencing did not stop the peer, unless
 		 * the heartbeat may have been written before the fencing. That is possible in two
@@ -246,7 +206,7 @@ static void peer_apply_slot(struct qd_state *s, uint32_t id, const struct qd_slo
 	const struct qd_peer *m = peer_of(s, id);
 	const bool was_valid = m->block_valid;
 	const uint64_t previous_read_ms = was_valid ? m->read_ms : 0;
-	const uint64_t known_victim = m->evicted ? m->evicted_incarnation : 0;
+	const uint64_t known_victim = m->eviction != QD_EVICTION_NONE ? m->evicted_incarnation : 0;
 
 	if (slot->block.state == QD_STATE_EVICTED)
 		peer_apply_overwrite(s, id, &slot->block, in);
@@ -257,7 +217,7 @@ static void peer_apply_slot(struct qd_state *s, uint32_t id, const struct qd_slo
 	/* Log an eviction that another node has carried out since the previous read. */
 	if (!was_valid || !peer_evicted(m) || m->evicted_incarnation == known_victim)
 		return;
-	if (m->eviction_published || m->block.state == QD_STATE_EVICTED)
+	if (eviction_is_published(m) || m->block.state == QD_STATE_EVICTED)
 		logmsg_add(out, QD_LOGMSG_NODE_EVICTED, id, m->evictor, 0);
 }
 

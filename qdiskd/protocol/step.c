@@ -20,8 +20,7 @@ static void peers_reset(struct qd_state *s)
 
 		m->up = m->timed_out = m->dead = m->tick_known = false;
 		m->seen = m->missed = m->idle = m->bid_ticks = 0;
-		m->fenced = false;
-		m->fabric_fenced_incarnation = 0;
+		fence_success_forget(m);
 
 		/* A former master may have died in the meantime, so require two new heartbeats. */
 		m->heartbeats_until_trusted = 2;
@@ -91,7 +90,7 @@ bool qd_may_remove(const struct qd_state *s, uint32_t id)
 		return false;
 
 	/* Removing the peer would discard the state of its fencing, and the wait for its vote. */
-	if (m->fencing)
+	if (qd_peer_being_fenced(m))
 		return false;
 	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
 		return false;

@@ -39,7 +39,7 @@ static qd_mask unfenced_nodes(const struct qd_state *s, const struct qd_input *i
 static bool daemon_is_fencing(const struct qd_state *s)
 {
 	for_each_node (id, s->partition.separated) {
-		if (peer_of(s, id)->fencing)
+		if (qd_peer_being_fenced(peer_of(s, id)))
 			return true;
 	}
 	return false;

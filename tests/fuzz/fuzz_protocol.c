@@ -198,7 +198,7 @@ static void fenced(struct fuzz *f)
 	in.fenced_incarnation = plain.state.peer[in.fenced_node - 1].evicted_incarnation;
 	in.first_hand = in.score;
 	in.fenced = (enum qd_fence_result)(1 + fuzz_u8(f) % 3);
-	if (plain.state.peer[in.fenced_node - 1].fencing)
+	if (qd_peer_being_fenced(&plain.state.peer[in.fenced_node - 1]))
 		both_step();
 }
 

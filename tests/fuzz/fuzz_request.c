@@ -170,10 +170,8 @@ static void daemon_fill(struct fuzz *f)
 		m->heartbeat_seen = how & 2;
 		m->fenced = how & 4;
 		m->last_heartbeat_ms = how & 8 ? 99900 : 1;
-		m->fencing = how & 16;
-		m->poison_pill_active = m->fencing && how & 32;
-		m->fence_wanted = how & 64;
-		m->poison_pill_wanted = m->fence_wanted && how & 128;
+		m->fence_op = (enum qd_fence_op)(how >> 4 & 3);
+		m->fence_request = (enum qd_fence_request)((how >> 6) % 3);
 		m->block.incarnation = m->fenced_incarnation = 5;
 	}
 }
@@ -231,7 +229,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(strncmp(request, "fence-list", 10) == 0 || fuzz_one_line(text));
 		/* Running or queued poison-pill fencing does not involve Pacemaker. */
 		if (strcmp(request, "fence-poison-pill n2") == 0 &&
-		    (m->poison_pill_active || m->poison_pill_wanted))
+		    (m->fence_op == QD_FENCE_OP_POISON_PILL ||
+		     m->fence_request == QD_FENCE_REQUEST_POISON_PILL))
 			MUST(!strstr(text, "Pacemaker"));
 	}
 	free(request);

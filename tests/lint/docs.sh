@@ -377,6 +377,7 @@ done | none trusted_code_exists
 # a member "fenced" to anything but false. The page trusts the guard as a whole.
 reports='FENCE_POWERED_OFF|FENCE_CUT_OFF|QD_FENCE_SUCCESS|QD_FENCE_FABRIC|QD_FENCE_STATUS_DONE'
 reports+='|qd_engine_fenced|fence_result_of|fence_client_fenced|fence_pacemaker_confirm|peer_record_off'
+reports+='|fence_op_end|eviction_record_notice'
 reports+='|(->|\.)(fabric_)?fenced(_incarnation)? = (?!(.* = )?(false|0);)'
 grep -rlP --include='*.c' --exclude-dir=guard "$reports" qdiskd cman-shim mkqdisk >"$dir/reporting"
 # These files only record or display a result, and no decision depends on them.

@@ -163,7 +163,7 @@ uint64_t sim_stage_evict_unseen(struct sim_world *w, uint32_t master, uint32_t v
 	w->setup.defect_node = victim;
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		w->node[i].d.engine.state.params.allow_kill = false;
-	peer->evicted = true;
+	peer->eviction = QD_EVICTION_UNPUBLISHED;
 	peer->evicted_incarnation = peer->block.incarnation;
 	peer->evictor = master;
 	return peer->evicted_incarnation;

@@ -36,7 +36,7 @@ uint64_t daemon_now_ms(void)
 void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill)
 {
 	(void)poison_pill;
-	engine->state.peer[node_id - 1].fence_wanted = true;
+	engine->state.peer[node_id - 1].fence_request = QD_FENCE_REQUEST_CONFIGURED;
 }
 
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
@@ -165,7 +165,8 @@ static void n2_restarts(uint32_t flags)
 	n2->block.incarnation = NEXT_ONE;
 	n2->block.ext.flags = flags;
 	n2->block.ext.heartbeat_seq = 5;
-	n2->fence_wanted = n2->fencing = false;
+	n2->fence_request = QD_FENCE_REQUEST_NONE;
+	n2->fence_op = QD_FENCE_OP_IDLE;
 	cycle();
 }
 
@@ -240,7 +241,7 @@ TEST(next_incarnation_is_fenced_by_an_operation_of_its_own, setup)
 {
 	fencing_request(&d, 2, FAILED_ONE);
 	n2_restarts(QD_EXT_BOOTED);
-	n2->fencing = true;
+	n2->fence_op = QD_FENCE_OP_AGENT;
 	fencing_request(&d, 2, NEXT_ONE);
 	is(agents_started, 1);
 	agent_ends(QD_FENCE_SUCCESS);

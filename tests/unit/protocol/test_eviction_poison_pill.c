@@ -52,12 +52,12 @@ TEST(poison_pill_succeeds_after_watchdog_and_heartbeat_timeouts, armed)
 TEST(poison_pill_wait_is_canceled_when_other_node_is_master, armed)
 {
 	m.heartbeating &= ~qd_bit(3);
-	while (!peer_state(3)->poison_pill_active)
+	while (peer_state(3)->fence_op != QD_FENCE_OP_POISON_PILL)
 		cycle();
 	m.s.role = QD_STATE_RUN;
 	peer_is_master(2, 6);
 	cycle();
-	assert_false(peer_state(3)->poison_pill_active);
+	assert_int_equal(peer_state(3)->fence_op, QD_FENCE_OP_IDLE);
 	assert_int_equal(fenced_after(100), 0);
 }
 
@@ -274,7 +274,7 @@ TEST(forbidden_fence_request_is_rejected_with_reason, armed)
 	m.s.params.poison_pill = false;
 	peer_state(2)->block_valid = false;
 	assert_int_equal(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_UNSEEN);
-	peer_state(3)->fence_undefined = true;
+	peer_state(3)->fence_op = QD_FENCE_OP_UNDEFINED;
 	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_UNDEFINED);
 	m.s.cs.quorate = false;
 	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_NO_QUORUM);

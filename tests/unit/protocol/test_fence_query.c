@@ -101,8 +101,9 @@ CASE(boot_does_not_end_its_own_incarnation, booted, peer->block.incarnation = OL
 CASE(daemon_restart_is_no_reboot, booted, peer->block.ext.flags = 0, EVIDENCE(NOT_REBOOTED))
 CASE(boot_counts_for_less_than_five_seconds, booted, peer->block.ext.heartbeat_seq = 24,
      EVIDENCE(REBOOTED), peer->block.ext.heartbeat_seq = 25, EVIDENCE(NOT_REBOOTED))
-CASE(boot_does_not_count_after_an_eviction, booted, peer->evicted = peer->block_valid = true,
-     peer->evicted_incarnation = peer->block.incarnation, EVIDENCE(NOT_REBOOTED))
+CASE(boot_does_not_count_after_an_eviction, booted, peer->eviction = QD_EVICTION_UNPUBLISHED,
+     peer->block_valid = true, peer->evicted_incarnation = peer->block.incarnation,
+     EVIDENCE(NOT_REBOOTED))
 CASE(boot_does_not_count_if_the_peer_is_dead, booted, peer->dead = true, EVIDENCE(NOT_REBOOTED))
 CASE(boot_does_not_count_if_the_peer_has_timed_out, booted, peer->timed_out = true,
      EVIDENCE(NOT_REBOOTED))

@@ -87,7 +87,7 @@ CASE(liveness_ack_sent_for_member_without_disk, follower, m.s.params.path_timeou
 CASE(liveness_ack_withheld_after_path_timeout, follower, m.s.params.path_timeout_ms = 20 * INTERVAL,
      m.in.cs.disk_failed = qd_bit(3), stop_heartbeats(3, 21), is(m.liveness_msg.acked, 0))
 CASE(liveness_ack_withheld_for_evicted_peer, follower, m.s.params.path_timeout_ms = 150000,
-     m.in.cs.disk_failed = qd_bit(3), cycle(), peer_state(3)->evicted = true,
+     m.in.cs.disk_failed = qd_bit(3), cycle(), peer_state(3)->eviction = QD_EVICTION_UNPUBLISHED,
      peer_state(3)->evicted_incarnation = PEER_INCARNATION(3), alarm_at(20),
      is(m.liveness_msg.acked, 0))
 

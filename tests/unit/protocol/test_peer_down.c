@@ -87,7 +87,7 @@ CASE(timed_out_peer_comes_up_again_on_follower_when_heartbeats_resume, follower,
  * a voting mark. */
 CASE(delayed_overwrite_of_upgraded_peer_counts_as_unreadable, follower, cycles(3),
      evict_by_overwriting(3, 1), cycle(), assert_false(m.s.peer[2].readable),
-     assert_false(m.s.peer[2].evicted))
+     is(m.s.peer[2].eviction, QD_EVICTION_NONE))
 CASE(peer_is_down_when_its_eviction_is_read, follower, evict(3, 1, PEER_INCARNATION(3)), cycles(3),
      assert_false(peer_state(3)->up), is(m.logged[QD_LOGMSG_NODE_EVICTED], 1),
      is(m.logmsg[QD_LOGMSG_NODE_EVICTED].node, 3))

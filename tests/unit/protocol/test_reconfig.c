@@ -151,8 +151,8 @@ CASE(stopped_node_may_not_be_removed_while_it_is_member, master, leaves(3),
      set_membership(m.in.cs.ring.seq + 4, 0x7), cycle(), assert_false(may_remove(3)))
 CASE(this_node_may_not_be_removed, master, assert_false(may_remove(1)))
 CASE(node_that_is_being_fenced_may_not_be_removed, master_fencing_node_3,
-     set_membership(m.in.cs.ring.seq + 4, 0x3), cycle(), assert_true(peer_state(3)->fencing),
-     assert_false(may_remove(3)))
+     set_membership(m.in.cs.ring.seq + 4, 0x3), cycle(),
+     assert_true(qd_peer_being_fenced(peer_state(3))), assert_false(may_remove(3)))
 CASE(node_that_was_fenced_may_be_removed, fenced, set_membership(m.in.cs.ring.seq + 4, 0x3),
      cycle(), assert_true(may_remove(3)))
 
