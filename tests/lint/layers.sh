@@ -8,8 +8,8 @@
 #
 # Within qdiskd/daemon, no modules may depend on each other in a cycle, whether by includes, by
 # symbols or by using each other's state. See qdiskd/README, "The modules of the daemon". The files
-# of qdiskd/protocol must not call each other in a cycle either, and its internal.h must list them
-# from the lowest layer to the highest.
+# of qdiskd/protocol must not call each other in a cycle either, and both qdiskd/README and its
+# internal.h must list them from the lowest layer to the highest.
 #
 # Environment: BUILD  the build directory (default build/); must be a release build
 set -u
@@ -155,11 +155,18 @@ upward_calls() {
 		from && to > from { print layer[from] " uses " $3 " of " layer[to] ", which is a higher layer" }'
 }
 
-# wrong_protocol_order OBJECTS: print the calls that contradict the order of the files in internal.h.
+# Print the files of the protocol in the order of qdiskd/README.
+protocol_files() { sed -n '/^2\.3 /,/^3\. /s/^    \([a-z_]*\)  .*/\1/p' qdiskd/README; }
+
+# wrong_protocol_order OBJECTS: print what contradicts the list of files in qdiskd/README.
 wrong_protocol_order() {
+	local sections
+	sections=$(sed -n 's|^/\* ---- qdiskd/protocol/\(.*\)\.c .*|\1|p' qdiskd/protocol/internal.h)
+	protocol_files | sort | comm -3 - <(basename -s .c qdiskd/protocol/*.c | sort) |
+		sed 's/$/ is in only one of qdiskd\/README and qdiskd\/protocol/'
+	[ "$(protocol_files | grep -xF "$sections")" = "$sections" ] || echo "internal.h has another order than qdiskd/README"
 	# shellcheck disable=SC2046 # a list of files
-	printf '%s\n' "$1"/*.o | dependencies |
-		upward_calls $(sed -n 's|^/\* ---- qdiskd/protocol/\(.*\)\.c .*|\1.o|p' qdiskd/protocol/internal.h)
+	protocol_files | sed "s|.*|$1/&.o|" | dependencies | upward_calls $(protocol_files | sed 's/$/.o/')
 }
 
 # ---- The modules of the daemon ----
