@@ -444,9 +444,9 @@ add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 
 add_keeps_the_longest_fixed_delay_as_fence_delay() {
 	outage_mode_is on 'fence_ipmilan pcmk_delay_base=n1:12s;n2:0' 'fence_ipmilan delay=8'
-	output_has '^\+.*fence_delay: 12$'
+	output_has '^\+.*fence_delay: 12s$'
 	outage_mode_is on 'fence_ipmilan pcmk_delay_base=1min'
-	output_has '^\+.*fence_delay: 60$'
+	output_has '^\+.*fence_delay: 60s$'
 	outage_mode_is on 'fence_ipmilan pcmk_delay_max=30s'
 	refute grep fence_delay: "$RIG_ST/output"
 	rm "$RIG_ST/cib.xml"
