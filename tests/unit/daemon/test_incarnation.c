@@ -11,11 +11,6 @@
 #include "daemon/control.h"
 #include "daemon/status_snapshot.h"
 
-/* The linker cannot replace this function, because the tests need others from its file. */
-static __typeof__(fence_helper_start) helper_start;
-#define fence_helper_start helper_start
-#include "daemon/fencing.c"
-
 enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
 static struct daemon d;
@@ -76,7 +71,7 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 	return true;
 }
 
-static int helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 			const struct fence_task *task, uint64_t now_ms)
 {
 	(void)runner, (void)task, (void)now_ms;
@@ -86,6 +81,18 @@ static int helper_start(struct fence_helper *helper, struct runner *runner, cons
 }
 
 /* The remaining stubs only satisfy the linker. */
+struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
+				const char *name)
+{
+	(void)config, (void)node_id, (void)self_id, (void)name;
+	return (struct fence_task){ 0 };
+}
+
+void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
+{
+	(void)helper, (void)runner;
+}
+
 void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds)
 {
 	(void)engine, (void)seconds;
