@@ -14,7 +14,8 @@ static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
 {
 	const uint32_t id = qd_lowest(peers(s));
 
-	if (!cs_usable(&s->cs) || s->stop.wanted || qd_fencing_suspended(s, now_ms))
+	/* A maintenance window excuses only silence on the disk, and Pacemaker would fence this peer. */
+	if (!cs_usable(&s->cs) || s->stop.wanted || s->suspension.active)
 		return 0;
 	if (!disk_is_lost(s) || !qd_needs_first_hand_news(s, id) || survivor_lease_valid(s, now_ms))
 		return 0;

@@ -230,14 +230,14 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	    sim_awake(victim) && w->now - victim->run_state_changed_at > least &&
 	    !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
 		sim_fail(w, "quorum-during-outage", victim->id, "is in outage mode, and is reset");
-	if (exempt(w, by, victim) || already_declared_dead(w, victim))
+	if (exempt(w, by, victim) || already_declared_dead(w, victim) ||
+	    (by && wins_without_disk(by, victim)))
 		return;
 
 	/* A new master still publishes the eviction of a node that it has fenced as a bidder. */
 	if (in_maintenance(w, by) && !by->d.engine.state.peer[victim->id - 1].fenced)
 		sim_fail(w, "no-false-fencing", victim->id, "is given up in maintenance");
-	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms ||
-	    (by && wins_without_disk(by, victim)))
+	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms)
 		return;
 	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
 	if (w->now - last_alive >= least) {

@@ -143,6 +143,19 @@ SCENARIO(fencing_that_began_before_the_peer_rejoined_does_not_count)
 	EXPECT(!sim_has_outage_grant(&w->node[0]), "node 1 considers its peer stopped");
 }
 
+SCENARIO(survivor_of_a_pair_takes_over_while_the_storage_is_in_maintenance)
+{
+	cluster_runs(w, 2);
+	qd_engine_maintenance(&w->node[0].d.engine, 3600);
+	sim_stage_pass(w, 2 * SECOND);
+	disk_is_with(w, 0);
+	sim_power_off(w, &w->node[0], "dies");
+	takes_over(w, 1);
+	EXPECT(qd_fencing_suspended(&w->node[1].d.engine.state,
+				    sim_local(&w->node[1], w->now) / 1000),
+	       "node 2 knows of no maintenance");
+}
+
 SCENARIO(lower_node_id_fences_first_in_a_split_during_an_outage)
 {
 	outage(w, 2);
