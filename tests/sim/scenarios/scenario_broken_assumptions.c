@@ -153,7 +153,7 @@ static void split_pair_with_false_fencing(struct sim_world *w)
 }
 
 /* Node 1 loses the disk and its quorum. Node 2 fences it and loses the disk too. After the false
- * success, node 2 needs no promise to enter outage mode. Node 1 then regains the disk. */
+ * success, node 2 considers its peer stopped. Node 1 then regains the disk. */
 SCENARIO(checker_excuses_outage_mode_that_rests_on_false_fencing)
 {
 	split_pair_with_false_fencing(w);
