@@ -137,12 +137,14 @@ fault_power_and_bmc() {
 	fault_power "$1"
 }
 
-# The third node loses power and stays away. Once it has been fenced, this node loses power too.
+# The third node loses power and stays away. Five seconds after it has been fenced, by which time the
+# master has recorded that on the disk, this node loses power too.
 fault_second_power() {
 	truth_inject unknown 3 fault_power 3
 	await 60 node_on 3
 	await 60 cluster_at_rest 1
 	! has_disk || await 30 log_contains 1 "fence node n3 success"
+	nap 5
 	fault_power "$1"
 }
 
