@@ -172,3 +172,5 @@ CASE(membership_is_dated_by_its_first_observation, started, now += 5, begin_sync
      end_sync(), is(guard.membership.since_ms, START + 5))
 CASE(grant_ends_on_new_connection_with_same_ring_id, granted, cs.disconnect_count++, observe(),
      is(has_grant(), false))
+CASE(cast_that_corosync_rejects_is_not_taken_for_a_withdrawal, granted, cast_passes(),
+     cs.polled_seq = guard.vote.seq, observe(), is(guard.vote.cast, true))
