@@ -289,15 +289,17 @@ test_runtime_config_changes() {
 	on 1 rm /run/sbd.pid
 }
 
+settled_record_is() { [ "$(on 1 od -An -td8 /run/cs_probe.settled | xargs)" = "$1" ]; }
+
 test_stopped_corosync() {
 	local last
 	ask 1 vote 1
 	within 1 2000 acc=1 cast=1
-	check delivered_cast_is_recorded_as_settled await 5 on 1 grep -q 1 /run/cs_probe.settled
+	check delivered_cast_is_recorded_as_settled await 5 settled_record_is 1
 	corosync_signal 1 STOP
 	ask 1 vote 1
 	check stopped_corosync_is_stalled within 1 2000 stalled=1 conn=1
-	check pending_poll_is_recorded_as_not_settled on 1 grep -q 0 /run/cs_probe.settled
+	check pending_poll_is_recorded_as_not_settled settled_record_is 0
 	# A call that blocks is slow every time, whereas a busy machine delays only some of them.
 	check stopped_corosync_blocks_no_caller await 5 says 1 block -- 'worst_us=* short'
 	check runtime_config_read_times_out_on_stopped_corosync runtime_config_matches 1 700 'rc=-110 error=\[corosync did not respond within 700 ms\]'
