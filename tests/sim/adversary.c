@@ -113,6 +113,10 @@ static void fencing_invent(struct sim_node *n, const struct qd_state *s, struct 
 	if (id == n->id || !qd_has(s->params.nodes, id) || n->fencing[id].in_progress ||
 	    !chance(n, 50))
 		return;
+
+	/* That would put a fresh disk into use, although the victim will boot with the old one. */
+	if (sim_by_id(n->world, id)->disk != n->disk)
+		return;
 	out->action[out->count++] = (struct qd_action){
 		.type = QD_ACT_FENCE, .node = id, .incarnation = s->peer[id - 1].block.incarnation
 	};

@@ -275,7 +275,7 @@ static void slot_overwritten(struct sim_world *w, struct sim_node *n)
 /* ---- Labels ---- */
 
 /* Reformatting destroys the voting marks, so no node knows that it must wait for the peers that
- * currently depend on the disk's vote. Excuse those peers. mkqdisk(8) documents this. */
+ * currently depend on the disk's vote. Excuse those peers, and those that keep relying on a flag for outage mode. mkqdisk(8) documents this. */
 static void marks_are_lost(struct sim_world *w)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
@@ -283,8 +283,9 @@ static void marks_are_lost(struct sim_world *w)
 
 		if ((co->up && co->reported_quorate &&
 		     (uint32_t)__builtin_popcountll(co->reported_view) < w->quorum) ||
-		    w->node[i].count.quorum < w->quorum || sim_in_outage_mode(&w->node[i]))
+		    w->node[i].count.quorum < w->quorum)
 			w->check.excused |= 1u << i;
+		w->node[i].outage_flag_is_lost = w->node[i].running && !w->node[i].is_cman;
 	}
 }
 
