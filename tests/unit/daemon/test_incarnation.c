@@ -267,6 +267,10 @@ CASE(own_failure_is_ignored_after_a_reported_success, setup, fencing_request(&d,
      replies("fence-done n2 5", "ok "), assert_true(dropped), credited = 0,
      agent_ends(QD_FENCE_FAILED), is(credited, 0))
 
+CASE(reported_success_does_not_hide_the_result_of_a_later_operation, setup,
+     replies("fence-done n2 5", "ok "), n2_restarts(QD_EXT_BOOTED),
+     fencing_request(&d, 2, NEXT_ONE), agent_ends(QD_FENCE_SUCCESS), is(credited, NEXT_ONE))
+
 /* The node cannot reach the quorum disk, but corosync still hears it. */
 TEST(confirmation_is_rejected_while_the_node_is_a_corosync_member, setup)
 {
@@ -471,6 +475,34 @@ TEST(operation_that_may_have_used_an_old_result_is_not_first_hand, news_needed)
 	agent_ends(QD_FENCE_SUCCESS);
 	is(credited, FAILED_ONE);
 	assert_false(credited_first_hand);
+}
+
+CASE(operation_does_not_inherit_first_hand_from_its_predecessor, news_needed,
+     is(first_hand_since_s(), 0), membership(N1_N2), d.engine.state.guard.cs = d.engine.state.cs,
+     later(), fencing_request(&d, 2, FAILED_ONE), agent_ends(QD_FENCE_SUCCESS),
+     assert_false(credited_first_hand))
+
+/* The fencer may still have a pending operation. */
+CASE(history_does_not_count_while_the_state_of_pacemaker_is_unclear, news_needed,
+     d.pacemaker.survey.state = SURVEY_UNCLEAR, history_shows(false), history_shows(false),
+     is(first_hand_since_s(), 0))
+
+TEST(step_back_of_the_clock_does_not_make_older_history_count, news_needed)
+{
+	const uint64_t before_step_s = clock_ms / 1000 + 3600;
+
+	fence_heartbeats_read_done(&d.fencing.heartbeats, before_step_s);
+	history_shows(/* idle */ false);
+	history_shows(/* idle */ true);
+	is(first_hand_since_s(), before_step_s + 1);
+}
+
+TEST(slot_that_was_never_read_can_be_confirmed_only_without_the_disk, news_needed)
+{
+	*n2 = (struct qd_peer){ 0 };
+	replies("fence-ack n2", "refused ");
+	d.engine.state.liveness.msg.disk_failed = true;
+	replies("fence-ack n2", "ok ");
 }
 
 CASE(confirmation_is_first_hand_but_a_reported_success_is_not, news_needed,

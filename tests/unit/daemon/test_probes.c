@@ -212,3 +212,30 @@ TEST(loss_of_quorum_is_harmless_only_with_freeze_and_without_sbd, pacemaker_must
 	probes_tick(&d);
 	assert_false(d.engine.probe.progress.freezes);
 }
+
+/* ---- The race of a pair without the disk ---- */
+
+static void race_begins(void)
+{
+	setup();
+	d.engine.state.outage.race.rival = 2;
+	d.engine.state.outage.probe_id = 7;
+	probes_tick(&d);
+}
+
+TEST(race_learns_only_of_a_device_that_answers, race_begins)
+{
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
+	is(d.engine.probe.device_answered_id, 0);
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	is(d.engine.probe.device_answered_id, 7);
+}
+
+/* Many devices allow only one login. */
+TEST(race_probe_is_cancelled_before_the_node_fences, race_begins)
+{
+	assert_true(d.probes.race.running);
+	d.engine.state.outage.race.fence_ms = clock_ms + 1500;
+	probes_tick(&d);
+	assert_false(d.probes.race.running);
+}

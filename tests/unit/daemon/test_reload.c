@@ -374,6 +374,10 @@ CASE(daemon_without_disk_does_not_restart_during_or_just_after_fencing, disk_is_
      d.engine.state.peer[ME % 3].fence_op = QD_FENCE_OP_IDLE, assert_false(pending_tick(&d)),
      d.engine.state.vote.state = QD_VOTE_CAST, assert_false(restarts()))
 
+CASE(daemon_without_disk_does_not_restart_during_a_membership_change, disk_is_back,
+     d.engine.state.cs.syncing = true, assert_false(restarts()), d.engine.state.cs.syncing = false,
+     assert_true(restarts()))
+
 CASE(daemon_without_disk_postpones_its_restart_when_the_daemons_change, disk_is_back,
      d.engine.state.cs.members = 7, d.pending.daemons = 7, d.engine.state.cs.daemons = qd_bit(ME),
      assert_false(restarts()), assert_true(restarts()))

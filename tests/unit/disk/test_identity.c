@@ -356,6 +356,18 @@ TEST(truncated_identity_file_never_yields_a_label, directory_make)
 	}
 }
 
+/* Such a name would damage the file, and the node would forget its disk. */
+TEST(label_with_a_newline_is_not_remembered, directory_make)
+{
+	struct disk_identity known, back;
+
+	find("/dev/sdb", 7, "0:lun")->name[2] = '\n';
+	known = disk_identity_from_disk(&list.disk[list.count - 1], &alpha);
+	assert_int_equal(disk_identity_write(file, FILE_NO_SYNC, &known), 0);
+	assert_int_equal(disk_identity_read(file, &back), 0);
+	assert_string_equal(back.label, "");
+}
+
 TEST(only_a_missing_or_failing_disk_is_unreachable, clear)
 {
 	static const struct {
