@@ -577,15 +577,6 @@ bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node
 	return cib->have_watchdog;
 }
 
-bool cib_uses_watchdog(const struct cib *cib)
-{
-	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (d->poison_pill)
-			return true;
-	}
-	return cib_fencing_needs_quorum(cib, NULL);
-}
-
 /* These agents disable a port of a switch. Their metadata tells Pacemaker that they need unfencing,
  * so the CIB does not have to. */
 static bool disables_a_port(const struct cib_device *device)

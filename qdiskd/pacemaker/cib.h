@@ -149,9 +149,6 @@ bool cib_device_uses_keys(const struct cib_device *device);
  */
 bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node);
 
-/** Return true if Pacemaker has sbd, watchdog fencing or a poison pill, which rule out outage mode. */
-bool cib_uses_watchdog(const struct cib *cib);
-
 /** Return true if a device is known to leave a fenced node running, or to rely on its loss of quorum. */
 bool cib_fencing_may_leave_running(const struct cib *cib);
 

@@ -21,7 +21,7 @@ enum field {
 	USES_KEYS,
 	NEEDS_QUORUM,
 	FREEZES,
-	USES_WATCHDOG,
+	MAY_LEAVE_RUNNING,
 	FIELDS
 };
 
@@ -43,7 +43,7 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[NEEDS_QUORUM] = survey->needs_quorum,
 		[USES_KEYS] = survey->uses_keys,
 		[FREEZES] = cluster->freezes,
-		[USES_WATCHDOG] = survey->uses_watchdog,
+		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
 	};
 
 	ret_text[0] = '\0';
@@ -70,7 +70,7 @@ bool survey_parse(const char *text, struct survey *ret)
 		.action_off = field[ACTION_OFF] != 0,
 		.uses_keys = field[USES_KEYS] != 0,
 		.needs_quorum = field[NEEDS_QUORUM] != 0,
-		.uses_watchdog = field[USES_WATCHDOG] != 0,
+		.may_leave_running = field[MAY_LEAVE_RUNNING] != 0,
 		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
 			     .fencing_disabled = field[FENCING_DISABLED] != 0,
 			     .freezes = field[FREEZES] != 0,

@@ -23,10 +23,10 @@ enum survey_state {
 /** The result of one survey. */
 struct survey {
 	enum survey_state state;
-	bool action_off;    /* the CIB file has stonith-action=off */
-	bool uses_keys;	    /* Pacemaker is not stopped, and fences a node with reservation keys */
-	bool needs_quorum;  /* it is not stopped, and cib_fencing_needs_quorum() may be true */
-	bool uses_watchdog; /* the CIB file has sbd, watchdog fencing or a poison pill */
+	bool action_off;   /* the CIB file has stonith-action=off */
+	bool uses_keys;	   /* Pacemaker is not stopped, and fences a node with reservation keys */
+	bool needs_quorum; /* it is not stopped, and cib_fencing_needs_quorum() may be true */
+	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other
 	 * state it is all zero. */

@@ -26,7 +26,7 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	if (code == PACEMAKER_NOT_INSTALLED)
 		return survey;
 	survey.action_off = cib && cib->action_off;
-	survey.uses_watchdog = cib && cib_uses_watchdog(cib);
+	survey.may_leave_running = cib && cib_fencing_may_leave_running(cib);
 	if (code == PACEMAKER_NOT_RUNNING) {
 		survey.state = SURVEY_STOPPED;
 		return survey;

@@ -229,8 +229,8 @@ int helper_power_fencing(char **args)
 		helper_fail("%s", error);
 	if (cib.fencing_disabled)
 		helper_fail("Pacemaker's fencing is disabled");
-	if (cib_uses_watchdog(&cib))
-		helper_fail("Pacemaker's fencing relies on a watchdog");
+	if (!has_only_power_fencing(&cib))
+		helper_fail("Pacemaker's fencing may leave a node running");
 	for (char **id = args + 1; *id; id++) {
 		const struct cib_node *node =
 			cib_node_find(&cib, (uint32_t)strtoul(*id, NULL, 10), "");
@@ -240,6 +240,5 @@ int helper_power_fencing(char **args)
 		if (!has_power_fencing(&cib, node))
 			helper_fail("no fence device powers %s off", node->name);
 	}
-	puts(has_only_power_fencing(&cib) ? "only" : "also");
 	return 0;
 }

@@ -89,9 +89,8 @@ int helper_agent_test(char **args);
 int helper_primitive(char **args);
 
 /**
- * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no fencing that
- * relies on a watchdog. Prints "also" if it has other kinds of fencing too, such as storage fencing, and
- * otherwise "only".
+ * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no other kind of
+ * fencing, such as storage fencing or sbd.
  */
 int helper_power_fencing(char **args);
 

@@ -192,8 +192,6 @@ static void policy_check(const struct cib *cib, bool outage_mode, struct check_r
 		"if every node has power fencing, set the cluster property no-quorum-policy=freeze";
 	static const char stop[] =
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
-	static const char power_only[] =
-		"accept the interruption, or use only power fencing and set the cluster property no-quorum-policy=freeze";
 	const bool fences = !cib->fencing_disabled && cib_has_fencing(cib, NULL);
 	const bool powers_off = fences && !cib_fencing_may_leave_running(cib);
 
@@ -209,9 +207,9 @@ static void policy_check(const struct cib *cib, bool outage_mode, struct check_r
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", stop,
 			"Pacemaker's no-quorum-policy is freeze, but fencing may leave a node running, so its services could run on two nodes");
-	else if (outage_mode && fences && !cib_uses_watchdog(cib))
+	else if (outage_mode && powers_off)
 		check_add_finding(
-			report, QD_SEV_WARNING, "quorum-policy", powers_off ? freeze : power_only,
+			report, QD_SEV_WARNING, "quorum-policy", freeze,
 			"outage mode is on and Pacemaker's no-quorum-policy is not freeze, so a node that must fence its peer before it regains quorum interrupts its own services");
 	else if (powers_off)
 		check_add_finding(

@@ -427,7 +427,7 @@ policies() {
 outage_mode_needs_freeze() {
 	conf "$dev" 'outage_mode="1"' || return 1
 	policy_is_rated warning stop fence_good && grep -q 'outage mode is on' "$tmp/out" &&
-		policy_is_rated warning stop fence_scsi && grep -q 'use only power fencing' "$tmp/out" &&
+		policy_is_rated '' stop fence_scsi &&
 		policy_is_rated info freeze fence_good && policy_is_rated '' stop fence_sbd &&
 		conf "$dev" && policy_is_rated '' stop fence_scsi
 }

@@ -124,19 +124,20 @@ CASE(survey_reports_fencing_that_needs_quorum, setup, cib_write("", DEVICE_FOR("
      cib_write(NVPAIR("have-watchdog", "true"), ""), take(0, "", ""),
      assert_true(survey.needs_quorum))
 
-static bool uses_watchdog(const char *properties, const char *devices, int exit_status)
+static bool may_leave_running(const char *properties, const char *devices, int exit_status)
 {
 	cib_write(properties, devices);
 	take(exit_status, "", "");
-	return survey.uses_watchdog;
+	return survey.may_leave_running;
 }
 
 /* Outage mode must stay off while Pacemaker is stopped, because the peer's may be running. */
-TEST(survey_reports_fencing_that_relies_on_a_watchdog_even_if_pacemaker_is_stopped, setup)
+TEST(survey_reports_fencing_that_may_leave_a_node_running_even_if_pacemaker_is_stopped, setup)
 {
-	assert_false(uses_watchdog("", DEVICE_FOR("a", "n2"), 0));
-	assert_true(uses_watchdog(NVPAIR("have-watchdog", "true"), "", 102));
-	assert_true(uses_watchdog("", DEVICE("a", "fence_sbd", ""), 0));
-	assert_true(
-		uses_watchdog("", DEVICE("a", "fence_qdisk", NVPAIR("method", "poison_pill")), 0));
+	assert_false(may_leave_running("", DEVICE_FOR("a", "n2"), 0));
+	assert_true(may_leave_running(NVPAIR("have-watchdog", "true"), "", 102));
+	assert_true(may_leave_running("", DEVICE("a", "fence_sbd", ""), 0));
+	assert_true(may_leave_running("", DEVICE_FOR("a", "n2") DEVICE("b", "fence_scsi", ""), 0));
+	assert_true(may_leave_running(
+		"", DEVICE("a", "fence_qdisk", NVPAIR("method", "poison_pill")), 0));
 }

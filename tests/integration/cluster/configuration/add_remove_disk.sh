@@ -436,7 +436,7 @@ add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 	outage_mode_is off 'fence_ipmilan pcmk_host_list=n1' 'fence_scsi pcmk_host_list=n2'
 	outage_mode_is off 'fence_ipmilan meta_target-role=Stopped'
 	levels="<fencing-level id='a' target='n2' index='1' devices='fence2'/>" outage_mode_is off fence_ipmilan fence_scsi
-	levels="<fencing-level id='a' target='n2' index='1' devices='fence2,fence1'/>" outage_mode_is on fence_ipmilan fence_scsi
+	levels="<fencing-level id='a' target='n2' index='1' devices='fence2,fence1'/>" outage_mode_is off fence_ipmilan fence_scsi
 	outage_mode_is off fence_ipmilan fence_sbd
 	property=have-watchdog=true outage_mode_is off fence_ipmilan
 	rm "$RIG_ST/cib.xml"
