@@ -511,8 +511,58 @@ static bool has_power_fencing(const struct qd_config *c)
 	return c->node_count > 0;
 }
 
-/* The default for fence_delay. It is the usual pcmk_delay_base of a two_node cluster. */
+/* The default lead in a race to fence. It is the usual pcmk_delay_base of a two_node cluster. */
 #define FENCE_DELAY_DEFAULT_MS 5000u
+
+/* Return the number at the start of the text, or 0. Further digits are ignored once it is too large. */
+static uint32_t leading_number(const char *text)
+{
+	uint32_t number = 0;
+
+	for (; *text >= '0' && *text <= '9' && number < QD_MS_MAX; text++)
+		number = 10 * number + (uint32_t)(*text - '0');
+	return number;
+}
+
+/* Return the value of delay= in an agent's arguments, in ms. Agents use the last such line. */
+static uint64_t agent_delay_ms(const char *args)
+{
+	static const char key[] = "delay=";
+	uint32_t seconds = 0;
+
+	for (const char *at = strstr(args, key); at; at = strstr(at + 1, key)) {
+		if (at == args || at[-1] == '\n')
+			seconds = leading_number(at + strlen(key));
+	}
+	return 1000 * (uint64_t)seconds;
+}
+
+/* Return how long the node's fence agents may wait in total before they act. */
+static uint64_t node_delay_ms(const struct qd_config *c, const struct qd_config_node *node)
+{
+	uint64_t sum_ms = 0;
+
+	for (uint32_t m = 0; m < node->method_count; m++) {
+		for (uint32_t d = 0; d < node->method[m].device_count; d++)
+			sum_ms += agent_delay_ms(qd_config_text(c, node->method[m].device[d].args));
+	}
+	return sum_ms;
+}
+
+/* The cluster.conf of a pair often delays the fencing of one node. That must not use up the lead of the
+ * node that goes first, or the two would fence each other at the same time. */
+static uint32_t fence_delay_default_ms(const struct qd_config *c)
+{
+	uint64_t delay_ms = FENCE_DELAY_DEFAULT_MS;
+
+	for (uint32_t i = 0; i < c->node_count; i++) {
+		const uint64_t needed_ms = FENCE_DELAY_DEFAULT_MS + node_delay_ms(c, &c->node[i]);
+
+		if (needed_ms > delay_ms)
+			delay_ms = needed_ms;
+	}
+	return delay_ms < QD_MS_MAX ? (uint32_t)delay_ms : QD_MS_MAX;
+}
 
 /* Return why outage mode cannot be used in this cluster, or NULL if it can. */
 static const char *outage_mode_obstacle(const struct qd_params *p)
@@ -537,7 +587,7 @@ static void resolve_outage_mode(struct resolver *l)
 	const bool by_default =
 		by_agents && !timings_are_explicit(&l->settings) && has_power_fencing(c);
 
-	p->fence_delay_ms = or_default(c->fence_delay_ms, FENCE_DELAY_DEFAULT_MS);
+	p->fence_delay_ms = or_default(c->fence_delay_ms, fence_delay_default_ms(c));
 	if (!or_default(c->outage_mode, by_default))
 		return;
 	if (!by_agents)

@@ -336,3 +336,20 @@ CASE(outage_mode_of_a_pair_allows_heuristics, two, has_heuristic(), assert_outag
 CASE(fence_delay_is_five_seconds_by_default, two, assert_accepted(),
      is(params.fence_delay_ms, 5000), config.fence_delay_ms = 12000, assert_accepted(),
      is(params.fence_delay_ms, 12000))
+
+static uint32_t fence_delay_with(const char *args_of_n2)
+{
+	config.node[1].method_count = config.node[1].method[0].device_count = 1;
+	config.node[1].method[0].device[0].args = 1;
+	(void)snprintf(config.pool + 1, sizeof(config.pool) - 1, "%s", args_of_n2);
+	assert_accepted();
+	return params.fence_delay_ms;
+}
+
+TEST(default_fence_delay_exceeds_the_delay_of_a_fence_device, two)
+{
+	is(fence_delay_with("delay=5\nport=2\n"), 10000);
+	is(fence_delay_with("delay=5\nport=2\ndelay=30\n"), 35000);
+	is(fence_delay_with("port=2\nstart_delay=30\n"), 5000);
+	is(fence_delay_with("delay=999999999999\n"), QD_MS_MAX);
+}
