@@ -164,10 +164,15 @@ static bool has_fence_qdisk(const struct cib *cib)
 	return false;
 }
 
+static bool pair_races(const struct qd_params *p, const struct cib *cib)
+{
+	return p->outage_mode && p->node_count == 2 && !cib_fencing_may_leave_running(cib);
+}
+
 /* A fence delay decides a race between two quorate nodes. With a quorum disk only one of them is
  * quorate, so the delay only postpones the recovery, unless two_node is set or Pacemaker ignores
- * quorum. */
-static void cib_delays_check(const struct cib *cib, struct check_report *report)
+ * quorum. If a pair `races` in outage mode, a device's delay may also cancel fence_delay. */
+static void cib_delays_check(const struct cib *cib, bool races, struct check_report *report)
 {
 	static const char remedy[] =
 		"remove the delay, or let this command remove and save it: qdisk-tool add-disk";
@@ -176,8 +181,10 @@ static void cib_delays_check(const struct cib *cib, struct check_report *report)
 		if (cib->device[i].delayed)
 			check_add_finding(
 				report, QD_SEV_WARNING, "fence-delay", remedy,
-				"fence device %.64s has pcmk_delay_base, pcmk_delay_max or delay set, so Pacemaker may wait for a node that is already off",
-				cib->device[i].id);
+				"fence device %.64s has pcmk_delay_base, pcmk_delay_max or delay set, so Pacemaker may wait for a node that is already off%s",
+				cib->device[i].id,
+				races ? ", and both nodes may be fenced after a partition in outage mode"
+				      : "");
 	}
 	if (cib->delayed_by_priority)
 		check_add_finding(
@@ -234,7 +241,7 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 		return NULL;
 	}
 	if (cib.policy != CIB_POLICY_IGNORE && !inputs->corosync->two_node)
-		cib_delays_check(&cib, report);
+		cib_delays_check(&cib, pair_races(inputs->params, &cib), report);
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
 	inputs->stonith_off = cib.fencing_disabled;
 	policy_check(&cib, inputs->params->outage_mode, report);

@@ -400,7 +400,10 @@ delays() {
 	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="priority-fencing-delay" value="60"/></cluster_property_set></crm_config>&|' "$tmp/cib"
 	finds 0 fence-delay no-watchdog quorum-policy || return 1
 	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
-	finds 0 no-watchdog quorum-policy
+	finds 0 no-watchdog quorum-policy || return 1
+	cib_with "${device[@]}" pcmk_delay_base=5
+	conf "$dev" 'outage_mode="1"' && checked 0 -c "$tmp/conf" && grep -q 'both nodes may be fenced' "$tmp/out" &&
+		conf "$dev" && checked 0 -c "$tmp/conf" && ! grep -q 'both nodes may be fenced' "$tmp/out"
 }
 delay_is_needed() {
 	cib_with fence_good pcmk_delay_max=30s
