@@ -123,9 +123,10 @@ static void row_fill(json_object *r, json_object *node, row cells)
 		[COL_STATE] = state_text(r, node),
 		[COL_DISK] = disk,
 		[COL_MEMBERSHIP] = member ? "member" : "-",
-		[COL_VOTE] = reply_bool(node, "voting") ? "yes"
-			     : spare			? "spare"
-							: "no",
+		[COL_VOTE] = strcmp(disk, "?") == 0	  ? "?"
+			     : reply_bool(node, "voting") ? "yes"
+			     : spare			  ? "spare"
+							  : "no",
 		[COL_SCORE] = "-",
 		[COL_SINCE] = "",
 	};

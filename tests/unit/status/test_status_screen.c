@@ -121,7 +121,7 @@ TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 		     "cannot read /dev/qlun: Input/output error\n");
 	assert_shows("Cluster rig cannot be assessed: this node cannot access the quorum disk.\n");
 	assert_shows("n1    master  FAILS  ");
-	assert_shows("n2    ?       ?      ");
+	assert_shows("n2    ?       ?      member    ?  ");
 	assert_does_not_show("IF THIS FAILS");
 	snapshot.failing.error = EBADE; /* strerror() would give "Invalid exchange" */
 	assert_shows("reserved by another host\n    > find the holder with "
