@@ -72,7 +72,7 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 }
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
-			const struct fence_task *task, uint64_t now_ms)
+		       const struct fence_task *task, uint64_t now_ms)
 {
 	(void)runner, (void)task, (void)now_ms;
 	assert_string_equal(name, FENCE_TASK_PROBE_HISTORY);
