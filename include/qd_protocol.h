@@ -109,10 +109,10 @@ enum qd_pacemaker_fencing {
 struct qd_fencing_input {
 	enum qd_pacemaker_fencing pacemaker;
 	enum qd_fencer fencer;
-	/* Pacemaker may fence with sbd, a watchdog or a poison pill. Those rely on the victim's loss of
-	 * quorum or of the disk, so outage mode is not used. This is also set if Pacemaker has storage
-	 * fencing, because none of its successes then proves that the victim has stopped. */
-	bool relies_on_watchdog;
+	/* A success of Pacemaker's fencing does not prove that the victim has stopped, so outage mode is
+	 * not used. Storage fencing leaves the victim running, and sbd, a watchdog or a poison pill rely
+	 * on its loss of quorum or of the disk. */
+	bool may_leave_running;
 	bool freezes; /* Pacemaker's no-quorum-policy is "freeze" */
 	/* The periodic test on this node has found that it cannot fence some peer. The protocol makes
 	 * no decision from this; it only publishes it as QD_EXT_DEVICE_FAILS for status

@@ -222,7 +222,7 @@ void pacemaker_watch_tick(struct daemon *d)
 	qd_engine_set_fencing(&d->engine, (struct qd_fencing_input){
 						  .pacemaker = fencing_of(&w->survey),
 						  .fencer = fencer_of(d),
-						  .relies_on_watchdog = w->survey.may_leave_running,
+						  .may_leave_running = w->survey.may_leave_running,
 						  .freezes = w->survey.cluster.freezes,
 						  .device_fails = peer_device_fails(d) });
 	d->snapshot.suspension = suspension_of(d);

@@ -15,7 +15,7 @@ void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_ac
 	if (s->finished)
 		return;
 	qd_guard_allow_outage_mode(&s->guard,
-				   s->params.outage_mode && !in->fencing.relies_on_watchdog);
+				   s->params.outage_mode && !in->fencing.may_leave_running);
 	qd_guard_observe_corosync(&s->guard, &s->params, &in->cs, in->now_ms);
 	if (was_voting && !qd_guard_voting(&s->guard)) {
 		/* Another partition may be waiting for the block without the mark. */

@@ -157,9 +157,9 @@ TEST(pacemaker_limits_fencing_only_if_there_are_no_fence_methods, setup)
 TEST(engine_learns_what_limits_outage_mode, setup)
 {
 	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING, .may_leave_running = true });
-	assert_true(d.engine.fencing.relies_on_watchdog);
+	assert_true(d.engine.fencing.may_leave_running);
 	assert_false(d.engine.fencing.freezes);
 	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING, .cluster.freezes = true });
-	assert_false(d.engine.fencing.relies_on_watchdog);
+	assert_false(d.engine.fencing.may_leave_running);
 	assert_true(d.engine.fencing.freezes);
 }

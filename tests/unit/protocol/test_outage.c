@@ -189,9 +189,9 @@ TEST(node_of_larger_cluster_announces_only_under_a_grant)
 	is(is_ready(), true);
 }
 
-CASE(announcement_ends_if_pacemaker_relies_on_watchdog, pair,
-     m.in.fencing.relies_on_watchdog = true, cycle(), is(announces(), false), is(is_ready(), false),
-     m.in.fencing.relies_on_watchdog = false, cycles(2), is(is_ready(), true))
+CASE(announcement_ends_if_pacemaker_relies_on_watchdog, pair, m.in.fencing.may_leave_running = true,
+     cycle(), is(announces(), false), is(is_ready(), false), m.in.fencing.may_leave_running = false,
+     cycles(2), is(is_ready(), true))
 CASE(announcement_ends_with_the_setting, trio, m.s.params.outage_mode = false, cycle(),
      is(announces(), false))
 CASE(announcement_survives_the_loss_of_corosync, trio, m.in.cs.connected = false, cycle(),
@@ -261,7 +261,7 @@ CASE(stopping_node_withdraws, trio_outage, event(QD_INPUT_STOP, 60), is(m.cast, 
 CASE(disabled_vote_is_not_cast, trio_outage, m.s.params.vote_disabled = true, ticks_without_disk(1),
      assert_vote(0, QD_REASON_VOTE_DISABLED))
 CASE(majority_withdraws_if_pacemaker_relies_on_watchdog, trio_outage,
-     m.in.fencing.relies_on_watchdog = true, ticks_without_disk(1), is(m.cast, 0))
+     m.in.fencing.may_leave_running = true, ticks_without_disk(1), is(m.cast, 0))
 CASE(majority_waits_for_peer_with_smaller_quorum, trio, peer(3)->ext.quorum = 1, cycle(),
      disk_fails_for_all(), members_are(3), ticks_without_disk(2), is(m.vote.vote.cast, false))
 CASE(node_that_starts_during_an_outage_does_not_vote, NULL, starts_as(2, 3), disk_fails_for_all(),
@@ -365,7 +365,7 @@ CASE(race_needs_a_fencer_that_works_without_quorum, race,
 CASE(race_waits_while_fencing_is_suspended, race, m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS,
      never_fences(), is(probes(), 0))
 CASE(race_does_not_run_if_pacemaker_relies_on_watchdog, race,
-     m.s.params.self_fence_on_timeout = false, m.in.fencing.relies_on_watchdog = true,
+     m.s.params.self_fence_on_timeout = false, m.in.fencing.may_leave_running = true,
      never_fences())
 
 static void boots_alone_without_disk(void)
@@ -398,7 +398,7 @@ CASE(inquorate_node_refuses_a_request, trio_outage, is_alone(),
 CASE(watchdog_is_petted_while_only_the_disk_is_missing, NULL, loses_the_disk_alone(2),
      reset_record(), ticks_without_disk(1), alarm_at(50), is(m.pets, 2), is(m.s.finished, false))
 CASE(node_that_is_not_ready_self_fences_without_the_disk, pair,
-     m.in.fencing.relies_on_watchdog = true, ticks_without_disk(LONG),
+     m.in.fencing.may_leave_running = true, ticks_without_disk(LONG),
      is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
 CASE(watchdog_may_be_disarmed_without_a_shutdown_record, pair_outage,
      is(qd_may_disarm(&m.s), false), event(QD_INPUT_STOP, 60), ticks_without_disk(3),
