@@ -60,8 +60,11 @@ static bool may_vote_in_pair(const struct qd_guard *g, const struct qd_params *p
 		return true;
 
 	/* A peer that has started without the disk could not set the flag, so it is assumed to be
-	 * configured like this node. That does not apply to CMAN, or if the slot was never used. */
-	return g->outage.allowed && is_pair(p->nodes) && (!peer->readable || peer->interval_ms);
+	 * configured like this node, unless it runs CMAN. It may never have written to its slot, but that
+	 * matters only once the disk provides a vote. */
+	if (!g->outage.allowed || !is_pair(p->nodes))
+		return false;
+	return !peer->readable || peer->interval_ms || (!peer->incarnation && g->disk_in_use);
 }
 
 /* Return true if the peer may be voting in a majority that contains no member. The peer's own list of

@@ -232,6 +232,10 @@ bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	if (!m->block_valid || !m->readable || qd_has(s->cs.members, id))
 		return false;
 
+	/* Only the administrator can tell whether a node that has never used the disk exists at all. */
+	if (!m->block.incarnation)
+		return false;
+
 	/* The normal rules apply to a peer that was seen running, unless they consider it shut down. */
 	if (m->heartbeat_seen ? !blocks || heartbeats_expected(m)
 			      : !blocks && !(m->block.ext.flags & QD_EXT_SURVIVOR_LEASE))

@@ -168,8 +168,8 @@ CASE(nobody_blocks_without_connection, alone, disconnect(), is(blockers(), 0))
 CASE(flag_of_pair_blocks_node_without_outage_mode, alone, allow(false), is(blockers(), N2))
 CASE(peer_without_flag_is_assumed_to_be_configured_alike, alone, renew(2)->flags = 0, read_slots(),
      is(blockers(), N2), allow(false), is(blockers(), 0))
-CASE(peer_with_unused_slot_does_not_block, alone_without_disk, erase(2), read_slots(),
-     is(blockers(), 0))
+CASE(peer_with_unused_slot_blocks_once_the_disk_is_in_use, alone_without_disk, erase(2),
+     read_slots(), is(blockers(), 0), guard.disk_in_use = true, is(blockers(), N2))
 CASE(peer_that_runs_cman_does_not_block, alone_without_disk, strip(2), read_slots(),
      is(blockers(), N2), read_slots(), is(blockers(), 0))
 CASE(released_node_waits_for_peer_that_still_has_three_nodes, alone, released_by_peer(INCARNATION),
