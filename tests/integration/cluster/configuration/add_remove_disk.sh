@@ -416,7 +416,7 @@ add_with_pcs_removes_expected_votes() {
 	cib_create
 	add_succeeds
 	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} --force$' "$RIG_ST/manager.log"
-	grep -q 'outage_mode: 1' "$RIG_ST/n2/corosync.conf"
+	refute grep outage_mode "$RIG_ST/n2/corosync.conf"	# the CIB has storage fencing
 }
 
 # outage_mode_is on|off DEVICE_PARAMETERS...: each argument describes one fence device.
