@@ -3,7 +3,7 @@
  * which the other nodes then refrain from voting through the disk. include/qd_guard.h lists the rules,
  * and tests/model/pair.pml and tests/model/majority.pml are their models.
  *
- * No rule depends on a timeout. Whenever a node gives up the right to vote without the disk, the
+ * No rule depends on a timeout. Whenever a node renounces the right to vote without the disk, the
  * block that says so has a voting mark for any vote that corosync may still count. */
 #include "internal.h"
 

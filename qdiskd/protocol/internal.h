@@ -269,7 +269,7 @@ void fence_op_end(struct qd_peer *m, enum qd_fence_result result);
 /** Return the delay after `attempts` attempts. It doubles with each attempt, up to a maximum. */
 uint64_t fence_pause_ms(uint32_t attempts);
 
-/** Begin anew for the peer's next incarnation, whose first block is `b`. */
+/** Update the eviction and fencing state for a new incarnation, whose first block is `b`. */
 void fence_state_restart(struct qd_peer *m, const struct qd_block *b);
 
 /** Forget that the peer has been fenced or fabric-fenced, because it may have returned unnoticed. */

@@ -61,7 +61,7 @@ static bool announces_majority(const struct qd_state *s, const struct qd_input *
 		return true;
 
 	/* The next failure would leave a minority, which has no quorum until it has fenced the node, and
-	 * Pacemaker would stop the services meanwhile. So give up the flag once the vote does not need it. */
+	 * Pacemaker would stop the services meanwhile. So clear the flag once the vote does not need it. */
 	return s->guard.outage.announced && s->vote.reason != QD_REASON_IN_QUORATE_SET;
 }
 
