@@ -4,8 +4,9 @@
 # nvme.sh [SCENARIO...]: tests a cluster whose quorum disk is an NVMe/TCP namespace with two paths.
 # The setup is that of qdisk-storage(7), "NVMe over Fabrics". See lab.inc.
 #
-# Debian's User-mode Linux has no NVMe drivers, so these machines are emulated. They run without
-# Pacemaker and fence devices, which have no part in these scenarios and are slow under emulation.
+# Debian's User-mode Linux has no NVMe drivers, so these machines are emulated. They have no
+# fence devices, and Pacemaker is stopped after the setup, because neither has a part in these scenarios
+# and both are slow under emulation.
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/system/vm/lab.inc
 . tests/system/vm/lab.inc
@@ -57,10 +58,10 @@ setup_creates_cluster_on_nvme() {
 	# All machines boot the same image, so each node needs a new identity.
 	on_nodes "cat /proc/sys/kernel/random/uuid > /etc/nvme/hostid
 		echo nqn.2026-12.test:\$(uname -n) > /etc/nvme/hostnqn
-		rm /usr/sbin/pacemakerd
 		modprobe nvme-tcp; nvme connect-all"
 	await on_nodes "test -b $QUORUM"
 	cluster_setup $QUORUM 'n1 none' 'n2 none'
+	on_nodes 'systemctl disable --now pacemaker'
 }
 
 default_nvme_failover_time_is_a_warning() {
@@ -80,7 +81,6 @@ short_keep_alive_timeout_ends_failover_warning() {
 	path_findings_are 1 ''
 }
 
-# Without Pacemaker, a cluster of two nodes uses master_wins, so only the master casts the vote.
 master_votes() { status_is "$(master)" '.vote.state == "cast" and all(.nodes[]; .disk == "ok")'; }
 
 lost_nvme_path_is_reported_and_costs_no_vote() {
