@@ -106,14 +106,12 @@ bool guard_announces_restart(const struct qd_guard *g, const struct qd_params *p
 	if (recently_restarted(g, p, now_ms))
 		return true;
 
-	/* The flag stays for as long as some mark may list the previous corosync process, because
-	 * the other members would otherwise take that mark for one that overlaps their view. */
+	/* The flag stays for as long as a peer may count the vote in a view with the previous corosync
+	 * process, because the other members would otherwise take that view for one that overlaps theirs.
+	 * The nodes in the peer's mark prove nothing: the mark shrinks while the peer asks for a grant
+	 * for a new membership, and grows again if it stops asking. */
 	for_each_node (id, has_restarted(g) ? unmet_peers(g, p) : 0) {
-		const struct qd_guard_peer *peer = &g->peer[id - 1];
-
-		if (!guard_peer_marked(g, p, id))
-			continue;
-		if (!peer->readable || qd_has(peer->view, p->node_id))
+		if (guard_peer_marked(g, p, id))
 			return true;
 	}
 	return false;

@@ -115,7 +115,7 @@ hidden Block blank;
 			 !(has_restarted && unmet(k)) || BROKEN(restarted_self)))
 #define conflicts(k)	(outside(k) && marked(k) && \
 			 !(g.peer[k].readable && (shares(k, 0) || shares(k, 1) || shares(k, 2))))
-#define may_list_me(k)	(unmet(k) && marked(k) && (!g.peer[k].readable || g.peer[k].block.mark & me))
+#define may_list_me(k)	(unmet(k) && marked(k))
 
 /* Another partition may be quorate without a mark: by a smaller quorum, or by a former process. */
 #define mismatch(k)	(outside(k) && g.peer[k].block.quorum && !BROKEN(quorum_mismatch) && \

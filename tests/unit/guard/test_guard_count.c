@@ -89,7 +89,9 @@ CASE(restart_stays_announced_while_a_mark_lists_this_node, listed_after_restart,
      is(announces_restart(), true))
 CASE(restart_stays_announced_while_a_slot_is_unreadable, restarted, now += EXPIRY_WAIT, corrupt(3),
      is(announces_restart(), true))
-CASE(restart_announcement_ends_if_mark_lacks_this_node, listed_after_restart, mark(3, N3),
+CASE(restart_stays_announced_if_mark_lacks_this_node, listed_after_restart, mark(3, N3),
+     is(announces_restart(), true))
+CASE(restart_announcement_ends_if_mark_is_cleared, listed_after_restart, renew(3)->flags = 0,
      is(announces_restart(), false))
 CASE(restart_announcement_ends_if_mark_has_expired, listed_after_restart, read_slots(),
      now += EXPIRY_WAIT, is(announces_restart(), false))
