@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Detection of virtual machines; see host.h. */
+/* Detection of the kind of host; see host.h. */
 #include "host.h"
 
 #include <stdio.h>
@@ -20,4 +20,9 @@ bool host_is_virtual(void)
 	if (file)
 		(void)fclose(file);
 	return found;
+}
+
+bool host_is_proxmox(void)
+{
+	return access("/var/lib/pve-cluster", F_OK) == 0;
 }

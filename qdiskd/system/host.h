@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Detection of virtual machines. */
+/* Detection of the kind of host: a virtual machine, or a node of Proxmox VE. */
 #ifndef QD_SYSTEM_HOST_H
 #define QD_SYSTEM_HOST_H
 
@@ -7,5 +7,13 @@
 
 /** Return true if this host runs under a hypervisor, which can pause it along with its watchdog. */
 bool host_is_virtual(void);
+
+/**
+ * Return true if this host is a node of Proxmox VE, which is the case if it has the directory for
+ * the database of pmxcfs, the cluster file system. The function does not look at /etc/pve, because
+ * that is empty while pmxcfs is stopped, and blocks its readers while pmxcfs hangs. The scripts
+ * apply the same test in on_proxmox.
+ */
+bool host_is_proxmox(void);
 
 #endif
