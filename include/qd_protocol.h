@@ -118,6 +118,8 @@ struct qd_fencing_input {
 	 * no decision from this; it only publishes it as QD_EXT_DEVICE_FAILS for status
 	 * displays. */
 	bool device_fails;
+	enum qd_guests
+		guests; /* what Proxmox VE runs here, and would stop by resetting this node */
 };
 
 /** The input of one step. The first group of members must be set for every type of input. */

@@ -17,6 +17,8 @@
 #include "fence_client.h"
 #include "client/exit_status.h"
 #include "pacemaker/survey.h"
+#include "system/guests.h"
+#include "system/host.h"
 #include "status/server.h"
 #include "system/clock.h"
 #include "client/text.h"
@@ -67,6 +69,8 @@ static enum fence_outcome task_survey(struct fence_session *s)
 
 	if (access(s->task.cib_path, F_OK) == 0)
 		survey = survey_take(&s->runner, fence_session_cib(s));
+	if (survey.state == SURVEY_ABSENT && host_is_proxmox())
+		survey.guests = guests_find(GUESTS_LRM_PID_FILE);
 	survey_format(&survey, text, sizeof(text));
 	fence_log(s, FENCE_MSG_SURVEY, "%s", text);
 	return FENCE_SUCCEEDED;

@@ -4,7 +4,9 @@
  * The helper program takes a survey (pacemaker/survey.h) as soon as Pacemaker has rewritten its CIB
  * file, which it does at its start and at every change of the configuration, and whenever
  * corosync's membership has changed. The state of nodes and fence devices is not in that file, so
- * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER". */
+ * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER".
+ *
+ * On a node of Proxmox VE without Pacemaker, the same surveys follow the guests. */
 #include "pacemaker_watch.h"
 
 #include <stdio.h>
@@ -17,9 +19,13 @@
 #include "daemon.h"
 #include "monitor_fence.h"
 #include "system/file.h"
+#include "system/host.h"
 #include "system/log.h"
 
 #define IDLE_PERIOD_MS 30000u
+
+/* Partitions are ranked by the last survey of the guests, so it must not be much older than this. */
+#define GUESTS_PERIOD_MS 5000u
 
 /* After a change, surveys are frequent until all nodes are online, but for a limited time. */
 #define SETTLING_PERIOD_MS 2000u
@@ -65,6 +71,7 @@ void pacemaker_watch_begin(struct daemon *d)
 	if (!w->watching)
 		fd_close(&fd); /* otherwise it stays open until the process ends */
 	w->survey_ms = daemon_now_ms();
+	w->outdated = w->on_proxmox = host_is_proxmox();
 	if (access(CIB_FILE, F_OK) != 0)
 		return;
 	w->survey.state = SURVEY_PENDING;
@@ -124,6 +131,8 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 
 	(void)outcome;
 	w->survey_ms = now_ms;
+	if (!w->received)
+		w->survey.guests = QD_GUESTS_UNKNOWN;
 	if (w->survey.state == SURVEY_ABSENT)
 		return;
 	missing_watch_log(w);
@@ -139,6 +148,8 @@ static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
 
 	if (w->outdated)
 		return true;
+	if (w->survey.state == SURVEY_ABSENT && w->on_proxmox)
+		return now_ms - w->survey_ms >= GUESTS_PERIOD_MS;
 	if (w->survey.state == SURVEY_ABSENT)
 		return !w->watching && now_ms - w->survey_ms >= IDLE_PERIOD_MS;
 	if (!settled && now_ms - w->changed_ms < SETTLING_LIMIT_MS)
@@ -224,6 +235,7 @@ void pacemaker_watch_tick(struct daemon *d)
 						  .fencer = fencer_of(d),
 						  .may_leave_running = w->survey.may_leave_running,
 						  .freezes = w->survey.cluster.freezes,
+						  .guests = w->survey.guests,
 						  .device_fails = peer_device_fails(d) });
 	d->snapshot.suspension = suspension_of(d);
 }

@@ -20,6 +20,7 @@ struct pacemaker_watch {
 	qd_mask members;     /* corosync's members at that time */
 	bool watching;	     /* inotify reports changes of the CIB file */
 	bool missing_logged; /* the lack of that watch has been logged */
+	bool on_proxmox;     /* this is a node of Proxmox VE, so the surveys report its guests */
 };
 
 /** Start to watch the CIB file. Call this once, after qd_engine_init(). It may wait for a disk. */

@@ -252,6 +252,8 @@ static void peer_fill(struct status_node *row, const struct qd_state *state, uin
 	row->score = b->score;
 	row->score_max = b->score_max;
 	row->finds_device_failing = m->up && (b->ext.flags & QD_EXT_DEVICE_FAILS);
+	row->guests = m->up && !qd_in_outage_mode(state) ? qd_ext_guests(b->ext.flags)
+							 : QD_GUESTS_UNKNOWN;
 	row->waiting = peer_is_waiting(m);
 	row->missed = m->block_valid ? qd_peer_silent_intervals(state, row->id) : 0;
 	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
@@ -270,6 +272,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 
 		if (row->id == state->params.node_id) {
 			self_fill(row, state, now_ms);
+			row->guests = d->pacemaker.survey.guests;
 			continue;
 		}
 		peer_fill(row, state, now_ms);
@@ -338,6 +341,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->storage = d->unfencing.status;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
 	s->pacemaker = d->pacemaker.survey;
+	s->has_guests = d->pacemaker.on_proxmox && s->pacemaker.state == SURVEY_ABSENT;
 	s->pacemaker_ms = d->pacemaker.survey_ms;
 	s->fence_node = state->fenced.victim;
 	s->fence_result = state->fenced.result;

@@ -22,6 +22,7 @@ enum field {
 	NEEDS_QUORUM,
 	FREEZES,
 	MAY_LEAVE_RUNNING,
+	GUESTS,
 	FIELDS
 };
 
@@ -44,6 +45,7 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[USES_KEYS] = survey->uses_keys,
 		[FREEZES] = cluster->freezes,
 		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
+		[GUESTS] = survey->guests,
 	};
 
 	ret_text[0] = '\0';
@@ -63,7 +65,7 @@ bool survey_parse(const char *text, struct survey *ret)
 			return false;
 		text = end;
 	}
-	if (field[STATE] > SURVEY_RUNNING)
+	if (field[STATE] > SURVEY_RUNNING || field[GUESTS] > QD_GUESTS_HA)
 		return false;
 	*ret = (struct survey){
 		.state = (enum survey_state)field[STATE],
@@ -71,6 +73,7 @@ bool survey_parse(const char *text, struct survey *ret)
 		.uses_keys = field[USES_KEYS] != 0,
 		.needs_quorum = field[NEEDS_QUORUM] != 0,
 		.may_leave_running = field[MAY_LEAVE_RUNNING] != 0,
+		.guests = (enum qd_guests)field[GUESTS],
 		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
 			     .fencing_disabled = field[FENCING_DISABLED] != 0,
 			     .freezes = field[FREEZES] != 0,

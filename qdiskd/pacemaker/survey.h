@@ -2,7 +2,8 @@
 /* The survey: what the helper task FENCE_TASK_SURVEY finds out about the local Pacemaker.
  *
  * The daemon needs it to honor Pacemaker's fencing settings, and to predict whether the services
- * would survive a failure. The helper sends it as one message of the kind FENCE_MSG_SURVEY. */
+ * would survive a failure. The helper sends it as one message of the kind FENCE_MSG_SURVEY.
+ * On a node of Proxmox VE, whose guests are the services, the survey reports those instead. */
 #ifndef QD_PACEMAKER_SURVEY_H
 #define QD_PACEMAKER_SURVEY_H
 
@@ -27,6 +28,7 @@ struct survey {
 	bool uses_keys;	   /* Pacemaker is not stopped, and fences a node with reservation keys */
 	bool needs_quorum; /* it is not stopped, and cib_fencing_needs_quorum() may be true */
 	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
+	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other
 	 * state it is all zero. */

@@ -137,7 +137,8 @@ static uint32_t flags_of(const struct qd_state *s, uint32_t id)
 {
 	if (id != s->params.node_id)
 		return peer_of(s, id)->block.ext.flags;
-	return s->partition.results | (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW);
+	return s->partition.results | (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
+	       (s->own.block.ext.flags & QD_EXT_GUESTS);
 }
 
 /* Return the nodes among `nodes` whose blocks have this flag. */
@@ -183,6 +184,24 @@ static bool keeps_services(const struct qd_state *s, qd_mask running, bool can_f
 	return can_fence ? nodes_with(s, serving, QD_EXT_GATEWAY_ANSWERS) != 0 : serving != 0;
 }
 
+/* Return the value of the services that the partition runs; 0 if none count.
+ *
+ * The guests of Proxmox VE count without an answer from the gateway, because corosync often has a
+ * network of its own there, on which no gateway is tested. HA guests count most: their node resets
+ * itself if it loses, whereas any other node keeps its guests running. */
+static uint32_t services_value(const struct qd_state *s, qd_mask running, bool can_fence)
+{
+	uint32_t value = keeps_services(s, running, can_fence);
+
+	for_each_node (id, running) {
+		const enum qd_guests guests = qd_ext_guests(flags_of(s, id));
+
+		if (guests > QD_GUESTS_NONE && guests > value)
+			value = guests;
+	}
+	return value;
+}
+
 /* Return true if priority-fencing-delay favors a node of the partition. Fence devices and unpromoted
  * clones have priorities too, so the node may run no service. Its partition must then be able to
  * fence, or its victory would stop services that it cannot take over. */
@@ -213,7 +232,7 @@ static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 		[QD_BY_VOTES] = votes,
 		[QD_BY_PACEMAKER] = nodes_with(s, running, QD_EXT_ACTIVE) != 0,
 		[QD_BY_PRIORITY] = has_top_priority(s, running, can_fence),
-		[QD_BY_SERVICES] = keeps_services(s, running, can_fence),
+		[QD_BY_SERVICES] = services_value(s, running, can_fence),
 	} };
 }
 

@@ -39,6 +39,7 @@ struct outcome {
 	uint32_t votes;		  /* votes of the partition that was evaluated */
 	bool one_wins;		  /* only one node of `quorate` wins, and it is not known which */
 	bool needs_majority;	  /* no node would have quorum if all were isolated */
+	const char *preferred;	  /* why the guests' rule picks the node in `quorate`; or NULL */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 
@@ -218,9 +219,18 @@ static struct outcome majority_outcome(const struct status_snapshot *s)
 /* The result is that of the candidate with which the services would fare worst. */
 static struct outcome network_outcome(const struct status_snapshot *s)
 {
-	const qd_mask members = s->corosync.members, candidates = partition_candidates(s);
+	const qd_mask members = s->corosync.members;
+	qd_mask candidates = partition_candidates(s);
 	struct outcome worst = { .possible = false };
+	const char *preferred = NULL;
 
+	if (s->has_guests && !s->outage.active) {
+		const struct guests_preference preference =
+			service_guests_preference(s, candidates);
+
+		candidates = preference.nodes;
+		preferred = preference.reason;
+	}
 	for_each_node (id, candidates) {
 		const bool waits = s->outage.active && waits_for_fencing(s, qd_bit(id));
 		struct outcome o = takeover_outcome(s, qd_bit(id), waits);
@@ -234,6 +244,7 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	if (worst.one_wins)
 		worst.quorate = candidates;
 	worst.stop = members & ~worst.quorate;
+	worst.preferred = worst.quorate ? preferred : NULL;
 	return worst;
 }
 
@@ -352,6 +363,37 @@ static void add_obstacle(char *text, size_t size, const struct status_snapshot *
 	service_obstacle_add(s, obstacle, names, text, size);
 }
 
+/* Append what happens to the guests of `nodes`. These nodes fail, unless `runs_on` is true. */
+static void add_guests(char *text, size_t size, const struct status_snapshot *s, qd_mask nodes,
+		       bool runs_on, bool has_heir)
+{
+	for (int kind = QD_GUESTS_HA; s->has_guests && kind >= QD_GUESTS_UNKNOWN; kind--) {
+		const qd_mask hosts = service_nodes_with_guests(s, nodes, (enum qd_guests)kind);
+
+		if (!hosts)
+			continue;
+		qd_text_add(text, size, "; on ");
+		add_nodes(text, size, s, hosts);
+		qd_text_add(text, size, ", %s",
+			    service_guests_fate((enum qd_guests)kind, runs_on, has_heir));
+	}
+}
+
+/* Append why the guests' rule picks the winner, and what happens to the guests of the other nodes. */
+static void add_guests_outcome(char *text, size_t size, const struct status_snapshot *s,
+			       const struct outcome *o)
+{
+	if (o->preferred) {
+		qd_text_add(text, size, "; ");
+		add_nodes(text, size, s, o->quorate);
+		qd_text_add(text, size, " wins because %s, unless its own link or gateway fails",
+			    o->preferred);
+	}
+	if (o->node)
+		add_guests(text, size, s, qd_bit(o->node), /* runs_on */ false, o->quorate != 0);
+	add_guests(text, size, s, o->stop, /* runs_on */ true, o->quorate != 0);
+}
+
 /* Describe an outcome, for example as "n1 keeps quorum with 2 of 3 votes, n2 loses it". */
 static void outcome_text(const struct status_snapshot *s, const struct outcome *o, char *text,
 			 size_t size)
@@ -386,6 +428,7 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 		qd_text_add(text, size, ", but ");
 		add_obstacle(text, size, s, o->obstacle);
 	}
+	add_guests_outcome(text, size, s, o);
 }
 
 /* ---- Problems ---- */
@@ -420,9 +463,12 @@ static void find_corosync(struct problem_search *f)
 static void find_quorum(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
+	char guests[PROBLEM_LEN] = "";
 
 	if (!s->corosync.connected || s->corosync.quorate)
 		return;
+	add_guests(guests, sizeof(guests), s, qd_bit(s->node_id), /* runs_on */ true,
+		   /* has_heir */ false);
 	if (s->vote == QD_VOTE_CAST && s->corosync.total_votes == votes_of(s, s->corosync.members))
 		add_problem(f, CRITICAL,
 			    s->corosync.device_disabled
@@ -432,9 +478,9 @@ static void find_quorum(struct problem_search *f)
 			    "this node has no quorum: corosync does not count the quorum disk");
 	else
 		add_problem(f, CRITICAL, votes_remedy(f).text,
-			    "this node has no quorum: it has %u of %u votes and needs %u",
-			    s->corosync.total_votes, s->corosync.expected_votes,
-			    s->corosync.quorum);
+			    "this node has no quorum: it has %u of %u votes and needs %u%s",
+			    s->corosync.total_votes, s->corosync.expected_votes, s->corosync.quorum,
+			    guests);
 }
 
 static void find_disabled_device(struct problem_search *f)
@@ -926,7 +972,9 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 		qd_text_add(text, sizeof(text),
 			    "is NOT PROTECTED: a failed node would not be fenced.");
 	} else {
-		qd_text_add(text, sizeof(text), "would survive the next failure.");
+		/* Only Proxmox VE knows whether each guest would run again. */
+		qd_text_add(text, sizeof(text), "would %s the next failure.",
+			    s->has_guests ? "keep quorum after" : "survive");
 		safe = true;
 	}
 	put_flag(o, "safe", safe);

@@ -171,6 +171,13 @@ static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t n
 static void put_node(struct out *o, const struct status_snapshot *s, const struct status_node *n,
 		     uint64_t now_ms)
 {
+	static const char *const guests[] = {
+		[QD_GUESTS_UNKNOWN] = "unknown",
+		[QD_GUESTS_NONE] = "none",
+		[QD_GUESTS_UNMANAGED] = "unmanaged",
+		[QD_GUESTS_HA] = "ha",
+	};
+
 	put_open(o, NULL, '{');
 	put_number(o, "id", n->id);
 	put_text(o, "name", n->name, NODE_MAX_BYTES);
@@ -182,6 +189,8 @@ static void put_node(struct out *o, const struct status_snapshot *s, const struc
 	put_flag(o, "voting", n->voting);
 	put_flag(o, "evicted", n->evicted);
 	put_text_or_null(o, "daemon_version", n->version, SHORT_MAX_BYTES);
+	if (s->has_guests)
+		put_text(o, "guests", guests[n->guests], SHORT_MAX_BYTES);
 	if (n->device_ms && !n->device[0])
 		put_number(o, "fence_devices_ms", n->device_ms);
 	put_close(o, '}');

@@ -76,6 +76,7 @@ struct status_node {
 	bool degraded;		   /* other devices can still fence the node */
 	bool finds_device_failing; /* this node's test has found that it cannot fence another */
 	uint32_t device_ms;	   /* response time of its fence devices; 0 if not tested */
+	enum qd_guests guests;	   /* QD_GUESTS_UNKNOWN if it is a peer whose block is outdated */
 };
 
 /** This node's access to shared storage, if it has <unfence> devices or reservation keys. */
@@ -198,6 +199,7 @@ struct status_snapshot {
 	struct status_storage storage;
 	struct survey pacemaker;
 	uint64_t pacemaker_ms; /* when that survey ended */
+	bool has_guests; /* the services are guests of Proxmox VE, and not Pacemaker's resources */
 	enum status_suspension suspension;
 	bool fences;	     /* the daemon is configured to fence failed nodes */
 	bool fences_by_disk; /* it does so with a poison pill */

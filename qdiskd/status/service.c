@@ -42,6 +42,53 @@ qd_mask service_hosts(const struct status_snapshot *s, qd_mask nodes)
 	return nodes & cluster->nodes.online & ~cluster->nodes.standby & ~cluster->unmanaged;
 }
 
+qd_mask service_nodes_with_guests(const struct status_snapshot *s, qd_mask nodes,
+				  enum qd_guests guests)
+{
+	qd_mask found = 0;
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
+		found |= s->node[i].guests == guests ? qd_bit(s->node[i].id) : 0;
+	return found & nodes;
+}
+
+struct guests_preference service_guests_preference(const struct status_snapshot *s, qd_mask nodes)
+{
+	const qd_mask ha = service_nodes_with_guests(s, nodes, QD_GUESTS_HA);
+	const qd_mask unmanaged = service_nodes_with_guests(s, nodes, QD_GUESTS_UNMANAGED);
+	const qd_mask best = ha ? ha : unmanaged ? unmanaged : nodes;
+
+	if (best != nodes && qd_count(best) == 1)
+		return (struct guests_preference){ best,
+						   ha ? "it runs HA guests" : "it runs guests" };
+	if (qd_count(best) > 1 && qd_has(best, s->master))
+		return (struct guests_preference){ qd_bit(s->master), "it is the master" };
+	return (struct guests_preference){ best, NULL };
+}
+
+const char *service_guests_fate(enum qd_guests guests, bool runs_on, bool has_heir)
+{
+	switch (guests) {
+	case QD_GUESTS_UNKNOWN:
+		break;
+	case QD_GUESTS_NONE:
+		return "no guest is running";
+	case QD_GUESTS_UNMANAGED:
+		return runs_on ? "the guests keep running, but none can be started or changed"
+			       : "the guests stop and are not restarted, because none is an HA guest";
+	case QD_GUESTS_HA:
+		if (!has_heir)
+			return runs_on ? "all guests stop when Proxmox VE resets the node after about a "
+					 "minute"
+				       : "all guests stop and are not restarted";
+		return runs_on ? "all guests stop when Proxmox VE resets the node after about a minute, "
+				 "and only the HA guests restart elsewhere, about a minute later"
+			       : "all guests stop, and Proxmox VE restarts only the HA guests elsewhere, "
+				 "after about two minutes";
+	}
+	return "it is not known whether guests are running";
+}
+
 /* Return the nodes that a test has shown to be impossible to fence.
  *
  * A node does not test its own devices, because a server often cannot reach its own BMC. A peer

@@ -47,6 +47,26 @@ bool service_lacks_storage(const struct status_snapshot *s);
  * Pacemaker, or its state is not known, that is all of them. */
 qd_mask service_hosts(const struct status_snapshot *s, qd_mask nodes);
 
+/** Return those of `nodes` whose guests of Proxmox VE are of this kind. Without Proxmox VE, the guests
+ * of all nodes are QD_GUESTS_UNKNOWN. */
+qd_mask service_nodes_with_guests(const struct status_snapshot *s, qd_mask nodes,
+				  enum qd_guests guests);
+
+/** The nodes that a partition would favor for their guests, if all else were equal. */
+struct guests_preference {
+	qd_mask nodes;
+	const char
+		*reason; /* a static clause that can follow "because"; NULL unless it is one node */
+};
+
+/** Return which of `nodes` would win if each were alone, by the last two criteria of
+ * protocol/partition.c: the guests, and then the master. */
+struct guests_preference service_guests_preference(const struct status_snapshot *s, qd_mask nodes);
+
+/** Return a static clause that says what happens to the guests of a node if it fails. If `runs_on`
+ * is true, the node only loses quorum. `has_heir` is true if another node is quorate afterward. */
+const char *service_guests_fate(enum qd_guests guests, bool runs_on, bool has_heir);
+
 /** Return a static clause that says why Pacemaker's state is not known. Return NULL if the state is
  * known, or if the cluster does not use Pacemaker. */
 const char *service_unknown_reason(const struct status_snapshot *s);

@@ -85,6 +85,18 @@ CASE(idle_cluster_is_surveyed_twice_a_minute, setup, is(pass(600), 20))
 CASE(cluster_without_pacemaker_is_not_surveyed, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
      d.cs_state.members = 1, is(pass(600), 0))
 
+TEST(guests_are_surveyed_every_five_seconds_and_unknown_after_a_failed_survey, setup)
+{
+	d.pacemaker.on_proxmox = true;
+	d.pacemaker.survey.state = SURVEY_ABSENT;
+	pacemaker = (struct survey){ .guests = QD_GUESTS_HA };
+	is(pass(600), 120);
+	is(d.engine.fencing.guests, QD_GUESTS_HA);
+	helper_crashes = true;
+	(void)pass(6);
+	is(d.engine.fencing.guests, QD_GUESTS_UNKNOWN);
+}
+
 TEST(surveys_are_frequent_for_a_limited_time_while_a_member_is_offline, setup)
 {
 	d.cs_state.members = 7;

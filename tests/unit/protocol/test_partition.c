@@ -162,6 +162,36 @@ TEST(services_decide_only_if_the_gateway_answers_or_if_they_cannot_move)
 	is(winner_of_pair(ACTIVE, SERVING), 2);
 }
 
+/* Return the winner in a pair of Proxmox VE nodes with these guests. Neither needs a fence device. */
+static uint32_t winner_by_guests(enum qd_guests master_runs, enum qd_guests follower_runs,
+				 uint32_t follower_finds)
+{
+	master_of_pair();
+	m.in.fencing.guests = master_runs;
+	traffic_stalls();
+	is(qd_ext_guests(written()->ext.flags), master_runs);
+	finds(1, FENCES);
+	finds(2, FENCES | follower_finds | qd_guests_flags(follower_runs));
+	separates(qd_bit(1));
+	return m.s.role == QD_STATE_MASTER ? 1 : written()->ext.successor;
+}
+
+TEST(guests_decide_without_a_gateway_and_ha_guests_count_most)
+{
+	is(winner_by_guests(QD_GUESTS_NONE, QD_GUESTS_UNMANAGED, 0), 2);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_SERVICES);
+	is(winner_by_guests(QD_GUESTS_UNMANAGED, QD_GUESTS_HA, 0), 2);
+	is(winner_by_guests(QD_GUESTS_HA, QD_GUESTS_UNMANAGED, 0), 1);
+	is(winner_by_guests(QD_GUESTS_HA, QD_GUESTS_HA, 0), 1);
+	is(winner_by_guests(QD_GUESTS_UNKNOWN, QD_GUESTS_NONE, 0), 1);
+}
+
+TEST(working_network_outranks_the_guests)
+{
+	is(winner_by_guests(QD_GUESTS_NONE, QD_GUESTS_HA, QD_EXT_NO_CARRIER), 1);
+	is(winner_by_guests(QD_GUESTS_NONE, QD_GUESTS_HA, QD_EXT_GATEWAY_SILENT), 1);
+}
+
 TEST(heuristics_outrank_everything, master_of_pair)
 {
 	traffic_stalls();

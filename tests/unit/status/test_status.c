@@ -151,6 +151,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->corosync.device_disabled = s->two_node = false;
 	s->unused_slots_fail = s->storage.in_cib = true;
 	s->restart_required = false;
+	s->has_guests = true;
 	s->node_count = QD_NODE_MAX;
 	s->heuristic_count = QD_HEURISTICS_MAX;
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
@@ -158,6 +159,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		s->node[i].up = s->node[i].voting = s->node[i].evicted = false;
 		s->node[i].reported_off = s->node[i].finds_device_failing = false;
 		s->node[i].degraded = true;
+		s->node[i].guests = QD_GUESTS_UNMANAGED;
 		s->node[i].fencing.state = STATUS_FENCING_RUNS;
 		s->node[i].waiting = false;
 		s->node[i].fencing.has_device = true;

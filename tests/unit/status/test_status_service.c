@@ -108,6 +108,77 @@ TEST(healthy_pair_survives_and_either_node_may_win_a_partition, pair)
 	has(reply, "\"problems\": []");
 }
 
+/* Make a cluster of Proxmox VE with these guests on n1 and n2, and write its status. */
+static void proxmox(uint32_t count, enum qd_guests on_n1, enum qd_guests on_n2)
+{
+	nodes(count);
+	snapshot.pacemaker = (struct survey){ .state = SURVEY_ABSENT };
+	snapshot.fences = false;
+	snapshot.has_guests = true;
+	snapshot.node[0].guests = on_n1;
+	snapshot.node[1].guests = on_n2;
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+}
+
+TEST(node_with_guests_is_predicted_to_win_but_they_would_not_restart)
+{
+	proxmox(2, QD_GUESTS_NONE, QD_GUESTS_UNMANAGED);
+	has(reply,
+	    "n2 keeps quorum with 2 of 3 votes, n1 loses it; n2 wins because it runs guests");
+	has(reply, "on n2, the guests stop and are not restarted");
+	has(reply, "\"guests\": \"unmanaged\"");
+	tools_agree("would keep quorum after the next failure", true);
+}
+
+TEST(node_with_ha_guests_is_predicted_to_win_and_the_others_keep_running)
+{
+	proxmox(2, QD_GUESTS_UNMANAGED, QD_GUESTS_HA);
+	has(reply, "n2 wins because it runs HA guests");
+	has(reply, "on n1, the guests keep running");
+	has(reply, "on n2, all guests stop, and Proxmox VE restarts only the HA guests elsewhere");
+}
+
+TEST(master_is_predicted_to_win_among_equal_guests_and_the_loser_to_be_reset)
+{
+	proxmox(2, QD_GUESTS_HA, QD_GUESTS_HA);
+	has(reply, "n1 wins because it is the master");
+	has(reply,
+	    "on n2, all guests stop when Proxmox VE resets the node after about a minute, and");
+}
+
+TEST(winner_is_left_open_among_equal_nodes_without_the_master)
+{
+	proxmox(3, QD_GUESTS_NONE, QD_GUESTS_HA);
+	snapshot.node[2].guests = QD_GUESTS_HA;
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	has(reply,
+	    "n2 or n3 keeps quorum with 3 of 5 votes, n1 loses it; on n1, no guest is running");
+}
+
+TEST(ha_guests_are_not_predicted_to_restart_without_quorum)
+{
+	proxmox(2, QD_GUESTS_HA, QD_GUESTS_HA);
+	snapshot.node[1].up = false;
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	has(reply, "on n1, all guests stop and are not restarted; on n2, all guests stop when "
+		   "Proxmox VE resets the node after about a minute\"");
+}
+
+TEST(node_without_quorum_says_that_its_ha_guests_will_stop)
+{
+	proxmox(2, QD_GUESTS_HA, QD_GUESTS_NONE);
+	snapshot.corosync.quorate = false;
+	snapshot.vote = QD_VOTE_WITHDRAWN;
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	has(reply, "needs 2; on n1, all guests stop when Proxmox VE resets the node");
+}
+
+TEST(unknown_guests_are_reported_as_unknown)
+{
+	proxmox(2, QD_GUESTS_NONE, QD_GUESTS_UNKNOWN);
+	has(reply, "on n2, it is not known whether guests are running");
+}
+
 TEST(node_in_standby_neither_takes_over_nor_wins_a_partition, pair)
 {
 	cluster->nodes.standby = N1;

@@ -135,6 +135,58 @@ section_without_a_disk_changes_nothing() {
 	steadily 1 agree 1 2
 }
 
+# stand_in NODE NAME ADDRESS: start a process that has the socket of a guest or a daemon of Proxmox VE,
+# and record its ID in /run/NAME.pid. The address is one of socat.
+stand_in() {
+	# shellcheck disable=SC2016	# expanded inside the node
+	node_spawn "$1" sh -c 'echo $$ > "/run/$1.pid"; exec socat -u "$2" /dev/null' sh "$2" "$3"
+}
+
+predicts() { qdisk_status "$1" '.if_lost[] | select(.loss == "network") | .then' | grep -qF -- "$2"; }
+
+# follower_wins NODE REASON: both nodes predict that this node wins a partition, and it does.
+follower_wins() {
+	local n loser since
+	loser=$(others "$1")
+	for n in 1 2; do await 30 predicts "$n" "n$1 wins because $2"; done
+	[ "$(a_master)" = "$loser" ]
+	since=$(rig_now)
+	rig_split 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$1"
+	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
+	unharmed "$1" "$since"
+	rig_heal
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+}
+
+# Each winner becomes the master, so the other node is the follower of the next partition.
+proxmox_node_with_the_guests_wins_a_partition() {
+	local a b n
+	qdiskd_stop 1 2
+	for n in 1 2; do node_exec $n mkdir /var/lib/pve-cluster /run/qemu-server; done
+	corosync_conf_only "label: rig;${timings/tko: 8/tko: 9};fence: none" ''
+	reload
+	qdiskd_start 1 2
+	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	a=$(a_follower 1) b=$(a_master)
+	stand_in "$a" vm UNIX-LISTEN:/var/run/qemu-server/100.qmp
+	follower_wins "$a" 'it runs guests'
+
+	# The virtual machine crashes and leaves its files behind.
+	# shellcheck disable=SC2016	# expanded inside the node
+	node_exec "$a" sh -c 'kill -KILL "$(cat /run/vm.pid)" && test -S /run/qemu-server/100.qmp'
+	stand_in "$b" container ABSTRACT-LISTEN:/var/lib/lxc/101/command
+	follower_wins "$b" 'it runs guests'
+
+	# Both nodes have guests and a watchdog, but only pve-ha-lrm would reset its node.
+	stand_in "$a" vm UNIX-LISTEN:/var/run/qemu-server/102.qmp
+	for n in 1 2; do stand_in $n watchdog-mux UNIX-LISTEN:/run/watchdog-mux.sock; done
+	stand_in "$a" pve-ha-lrm UNIX-CONNECT:/run/watchdog-mux.sock,retry=30
+	stand_in "$b" pve-ha-lrm UNIX-LISTEN:/run/idle.sock
+	stand_in "$b" pve-ha-crm UNIX-CONNECT:/run/watchdog-mux.sock,retry=30
+	follower_wins "$a" 'it runs HA guests'
+}
+
 # Each scenario leaves a state that the next one can begin with.
 scenario_reset() { rig_heal; }
 
@@ -155,4 +207,5 @@ scenario wrong_value_in_a_reload_changes_nothing
 scenario time_without_unit_in_a_reload_changes_nothing
 scenario timings_change_without_downtime
 scenario section_without_a_disk_changes_nothing
+scenario proxmox_node_with_the_guests_wins_a_partition
 tap_done

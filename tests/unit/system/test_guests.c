@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Tests of system/guests.c, with real sockets. The names of virtual machines and of watchdog-mux need
+ * root, so tests/integration/cluster/configuration/no_cluster_conf.sh covers those. */
+#include "system/guests.h"
+
+#include <stddef.h>
+#include <stdio.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "../test.h"
+
+#define NO_LRM "/nonexistent/pve-ha-lrm.pid"
+
+/* Return a socket with the abstract address that LXC gives to the container PREFIX<process ID>. */
+static int container_start(const char *prefix)
+{
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	const int length = snprintf(address.sun_path + 1, sizeof(address.sun_path) - 1,
+				    "/var/lib/lxc/%s%d/command", prefix, (int)getpid());
+	const size_t size = offsetof(struct sockaddr_un, sun_path) + 1 + (size_t)length;
+	const int fd = socket(AF_UNIX, SOCK_STREAM, 0);
+
+	is(bind(fd, (struct sockaddr *)&address, (socklen_t)size), 0);
+	is(listen(fd, 1), 0);
+	return fd;
+}
+
+/* The host may run containers itself, or its kernel may not list the sockets. */
+static void no_guests(void)
+{
+	if (guests_find(NO_LRM) != QD_GUESTS_NONE)
+		skip();
+}
+
+TEST(container_counts_only_while_it_runs_and_only_if_its_name_is_a_number, no_guests)
+{
+	const int foreign = container_start("web");
+	int guest;
+
+	is(guests_find(NO_LRM), QD_GUESTS_NONE);
+	guest = container_start("");
+	is(guests_find(NO_LRM), QD_GUESTS_UNMANAGED);
+	is(close(guest), 0);
+	is(guests_find(NO_LRM), QD_GUESTS_NONE);
+	is(close(foreign), 0);
+}
