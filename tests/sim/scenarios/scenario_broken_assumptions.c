@@ -113,6 +113,29 @@ SCENARIO(checker_excuses_vote_beside_an_old_view_that_is_quorate_by_a_rebooted_n
 	EXPECT(sim_all_quorate(w, 13), "the two partitions are not both quorate");
 }
 
+/* The half {1,2} votes through the disk, which the other half has lost. Node 2 boots and joins {3,4},
+ * which becomes a majority and votes in outage mode. Node 1 reports its old view until the token
+ * timeout has passed. */
+SCENARIO(checker_excuses_majority_that_a_rebooted_node_completes_in_outage_mode)
+{
+	struct sim_setup s = sim_stage_default_times(4);
+
+	s.outage_mode = s.freezes = true;
+	s.fence_ok_per_mille = 0;
+	sim_stage(w, s);
+	sim_stage_wait(w, 20000);
+	w->node[2].error_per_mille = w->node[3].error_per_mille = 1000;
+	sim_stage_networks(w, "aabb");
+	sim_stage_wait(w, 10000);
+	sim_power_off(w, &w->node[1], "reboots");
+	sim_stage_networks(w, "abbb");
+	sim_boot(w, &w->node[1]);
+	sim_stage_wait(w, 2000);
+	EXPECT(sim_all_quorate(w, 13), "the two partitions are not both quorate");
+	sim_stage_wait(w, 6000);
+	EXPECT(!sim_all_quorate(w, 1), "node 1 stays quorate in its new membership");
+}
+
 /* ---- stalled-node-is-fenced ---- */
 
 /* The network splits while a cast of node 3 is in flight, and its daemon dies before the next
