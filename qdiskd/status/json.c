@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* A small JSON writer, and the status snapshot as JSON. See qdisk-tool(8), "JSON". */
+#include "service.h"
 #include "writer.h"
 
 #include "disk/device.h"
@@ -171,13 +172,6 @@ static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t n
 static void put_node(struct out *o, const struct status_snapshot *s, const struct status_node *n,
 		     uint64_t now_ms)
 {
-	static const char *const guests[] = {
-		[QD_GUESTS_UNKNOWN] = "unknown",
-		[QD_GUESTS_NONE] = "none",
-		[QD_GUESTS_UNMANAGED] = "unmanaged",
-		[QD_GUESTS_HA] = "ha",
-	};
-
 	put_open(o, NULL, '{');
 	put_number(o, "id", n->id);
 	put_text(o, "name", n->name, NODE_MAX_BYTES);
@@ -189,8 +183,6 @@ static void put_node(struct out *o, const struct status_snapshot *s, const struc
 	put_flag(o, "voting", n->voting);
 	put_flag(o, "evicted", n->evicted);
 	put_text_or_null(o, "daemon_version", n->version, SHORT_MAX_BYTES);
-	if (s->has_guests)
-		put_text(o, "guests", guests[n->guests], SHORT_MAX_BYTES);
 	if (n->device_ms && !n->device[0])
 		put_number(o, "fence_devices_ms", n->device_ms);
 	put_close(o, '}');
@@ -364,6 +356,18 @@ static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64
 	put_close(o, '}');
 }
 
+/* The nodes are listed by kind, because a member for each node would not fit into the largest reply. */
+static void put_guests(struct out *o, const struct status_snapshot *s)
+{
+	if (!s->has_guests)
+		return;
+	put_open(o, "guests", '{');
+	put_mask(o, "ha", service_nodes_with_guests(s, UINT64_MAX, QD_GUESTS_HA));
+	put_mask(o, "unmanaged", service_nodes_with_guests(s, UINT64_MAX, QD_GUESTS_UNMANAGED));
+	put_mask(o, "none", service_nodes_with_guests(s, UINT64_MAX, QD_GUESTS_NONE));
+	put_close(o, '}');
+}
+
 static void put_rest(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
 	static const char *const results[] = {
@@ -400,6 +404,7 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 	put_counts(&o, &snapshot->counts);
 	put_daemon(&o, snapshot);
 	put_pacemaker(&o, snapshot, now_ms);
+	put_guests(&o, snapshot);
 	put_rest(&o, snapshot, now_ms);
 	put_close(&o, '}');
 	put(&o, "\n");

@@ -126,7 +126,7 @@ TEST(node_with_guests_is_predicted_to_win_but_they_would_not_restart)
 	has(reply,
 	    "n2 keeps quorum with 2 of 3 votes, n1 loses it; n2 wins because it runs guests");
 	has(reply, "on n2, the guests stop and are not restarted");
-	has(reply, "\"guests\": \"unmanaged\"");
+	has(reply, "\"guests\": {\"ha\": [], \"unmanaged\": [2], \"none\": [1]}");
 	tools_agree("would keep quorum after the next failure", true);
 }
 
