@@ -159,6 +159,21 @@ static void explain_partition(const struct incident *i, const struct cause *c, c
 	ADD(" Check the cables, switches and firewalls, and run `corosync-cfgtool -s`.");
 }
 
+/* Return true if one of the nodes lost another member while it lacked the disk, and that member was
+ * running and recorded the separation too. */
+static bool lost_network_too(const struct incident *i, qd_mask nodes)
+{
+	qd_mask lost = 0, lost_by = 0;
+
+	for_each_event (e, i) {
+		if (qd_has(nodes, e->data.writer) && (e->conditions & LACKS_DISK))
+			lost |= e->left;
+		else if (e->left & nodes)
+			lost_by |= qd_bit(e->data.writer);
+	}
+	return (lost & lost_by) != 0;
+}
+
 static void explain_disk(const struct incident *i, const struct cause *c, char *text)
 {
 	ADD("%s %s", kinds[c->kind].title, NAMES(c->nodes));
@@ -167,6 +182,8 @@ static void explain_disk(const struct incident *i, const struct cause *c, char *
 		ADD(" All members were affected.");
 	if (c->kind == CAUSE_DISK_SPLIT)
 		ADD(" Check whether the storage has split, or whether a path leads to a copy.");
+	else if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
+		ADD(" The cluster network failed for that node too. Check first whether one cable, network adapter or switch carries both.");
 	else if (i->timeline->storage == STORAGE_FILE)
 		ADD(" Check the NFS server, the network to it and the kernel log (`journalctl -k`).");
 	else
@@ -266,6 +283,8 @@ static void describe_action(const struct incident *i, const struct timeline_even
 
 	if (event_is(e, "self-fenced "))
 		ADD("At %s, %s self-fenced (\"%s\"). ", at, node, e->data.text);
+	else if (event_is(e, "rejoining "))
+		ADD("At %s, %s read its eviction and began to rejoin, without a reset. ", at, node);
 	else if (event_is(e, "corosync-killed "))
 		ADD("At %s, qdiskd on %s killed its corosync to prevent split brain. ", at, node);
 	else if (event_is(e, "master ") && e->data.writer == e->data.node)
