@@ -71,6 +71,9 @@ LOGMSG(PATH_TIMEOUT, ERR, "node-dead",
 LOGMSG(NODE_EVICTED, WARNING, NULL, "Node %I evicted%S")
 LOGMSG(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %I%S")
 LOGMSG(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %I%S")
+/* `node` is this node, and a is the master that has evicted it. */
+LOGMSG(REJOINING, WARNING, "rejoining",
+       "this node has been evicted by node %M; it is not reset, and rejoins as a new incarnation")
 LOGMSG(NODE_UNDEAD, CRIT, NULL, "Node %I is undead.%S")
 LOGMSG(KILL, DEBUG, NULL, "Telling CMAN to kill the node %I%S")
 LOGMSG(SLOT_BAD, WARNING, NULL, "Error reading node ID block %I%S")

@@ -186,12 +186,14 @@ struct qd_input {
 enum qd_self_fence {
 	/* With reboot="1": the score is insufficient, and a master with a sufficient score runs. */
 	QD_SELF_FENCE_SCORE,
-	QD_SELF_FENCE_EVICTED, /* the node has read an eviction notice for its own incarnation */
+	/* The node has read an eviction notice for its own incarnation. With params.rejoins, the
+	 * notice must also say that the node was reported as off. */
+	QD_SELF_FENCE_EVICTED,
 	/* With io_timeout or a watchdog: no peer has had evidence for too long that the node is
 	 * alive. */
 	QD_SELF_FENCE_HEARTBEAT,
 	/* The peers have stopped waiting for this node's vote to expire, but its corosync is still
-	 * quorate because of the quorum device. */
+	 * quorate because of the quorum device. With params.rejoins, this also needs io_timeout. */
 	QD_SELF_FENCE_QUORATE,
 };
 

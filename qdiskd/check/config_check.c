@@ -223,10 +223,11 @@ static void check_common_mistakes(struct checker *j)
 		enum qd_severity severity;
 		const char *name, *remedy, *text;
 	} mistakes[] = {
-		{ c->reboot == 0, QD_SEV_WARNING, "reboot", IN_SETTINGS(c, "set reboot to 1"),
+		{ c->reboot == 0 && !c->corosync_conf_only, QD_SEV_WARNING, "reboot",
+		  IN_SETTINGS(c, "set reboot to 1"),
 		  "reboot is disabled, so a node with an insufficient score "
 		  "withdraws its vote but keeps running" },
-		{ c->allow_kill == 0, QD_SEV_WARNING, "allow-kill",
+		{ c->allow_kill == 0 && !c->corosync_conf_only, QD_SEV_WARNING, "allow-kill",
 		  IN_SETTINGS(c, "set allow_kill to 1"),
 		  "allow_kill is disabled, so the master does not ask corosync to "
 		  "exit on an evicted node" },

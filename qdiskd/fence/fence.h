@@ -154,7 +154,7 @@ struct fence_seen {
 int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen);
 
 /**
- * End an operation early, because the node has rebooted, has been fenced in another way, or is
+ * End an operation early, because the node has returned, has been fenced in another way, or is
  * another node's to fence.
  *
  * The running agent completes, and devices that were turned off are turned on again. Nothing else

@@ -603,6 +603,19 @@ static void resolve_outage_mode(struct resolver *l)
 
 /* ---- Policy settings, and the interface ---- */
 
+/* Decide when a node is reset or loses its corosync. With cluster.conf, the defaults are CMAN's.
+ * Otherwise the administrator must ask. Poison-pill fencing counts, because it needs a watchdog. */
+static void resolve_resets(const struct qd_config *c, struct qd_params *p)
+{
+	const bool like_cman = !c->corosync_conf_only;
+
+	p->reboot = or_default(c->reboot, like_cman) != 0;
+	p->allow_kill = or_default(c->allow_kill, like_cman) != 0;
+	p->watchdog = c->watchdog[0] != '\0';
+	p->rejoins = !like_cman && !p->watchdog;
+	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
+}
+
 static void resolve_policy(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
@@ -610,12 +623,9 @@ static void resolve_policy(struct resolver *l)
 
 	p->min_score = or_default(c->min_score, 0);
 	p->heuristic_count = c->heuristic_count;
-	p->reboot = or_default(c->reboot, 1) != 0;
-	p->allow_kill = or_default(c->allow_kill, 1) != 0;
 	p->fast_failover = or_default(c->fast_failover, 0) != 0;
 	p->waits_for_corosync = !p->fast_failover && !timings_are_explicit(&l->settings);
-	p->watchdog = c->watchdog[0] != '\0';
-	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
+	resolve_resets(c, p);
 	p->fencing = c->fence != QD_FENCE_OFF;
 	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);

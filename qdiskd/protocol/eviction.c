@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Eviction. The master publishes an eviction notice for a dead node in its own slot, and can ask
- * corosync to kill the node. The victim self-fences if it reads the notice. Fencing follows in
- * qdiskd/protocol/fence.c.
+ * corosync to kill the node. A victim that reads the notice self-fences or begins a new
+ * incarnation; see qdiskd/protocol/own_slot.c. Fencing follows in qdiskd/protocol/fence.c.
  *
  * The master must not write to the victim's slot, because that write could be delayed and then
  * erase a voting mark that the victim has written since. The exception is a victim that runs CMAN's
@@ -10,7 +10,7 @@
 #include "internal.h"
 
 /* The delay between an eviction and the request to kill the victim's corosync, in intervals of the
- * victim. A victim that can read the disk has self-fenced by then. */
+ * victim. A victim that can read the disk has obeyed the notice by then. */
 #define KILL_AFTER 2u
 
 /* Overwrite the block of an evicted peer if the peer runs CMAN's qdiskd, unless that has been done.
@@ -47,7 +47,7 @@ static void evict(struct qd_state *s, uint32_t id, uint64_t wall_s)
 
 /* Count down to the kill request, and send it if the victim is still a member and not fenced.
  *
- * The request is delayed because a victim that reads its eviction resets itself. The message
+ * The request is delayed because a victim that reads its eviction may reset itself. The message
  * would then stay queued in the local corosync until the next membership, where it could kill
  * the corosync of the rebooted node. */
 static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
@@ -85,15 +85,17 @@ static bool may_be_writing_now(const struct qd_state *s, const struct qd_peer *m
 
 /* Return true if a request to fence the peer calls for its eviction now.
  *
- * A running node resets itself when it reads its eviction. Suppose that it is in another partition,
- * and that its fence device then fails. This partition could not take over the services without a
- * successful fencing, and the other one would be gone. Such a node is therefore evicted only after
- * its fence agent has succeeded. */
+ * Two kinds of running node are evicted only after their fence agent has succeeded:
+ *   - A node in another partition. Suppose that it resets itself when it reads its eviction, and that
+ *     its fence device then fails. This partition could not take over the services without a
+ *     successful fencing, and the other one would be gone.
+ *   - A node that rejoins after an eviction. Its new incarnation would cancel the operation. */
 static bool eviction_requested(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	const bool elsewhere = m->up && !qd_has(s->cs.members, id);
-	const bool agent_first = elsewhere && fences_by_agents(s) &&
+	const bool rejoins = (m->block.ext.flags & QD_EXT_REJOINS) != 0;
+	const bool agent_first = (elsewhere || rejoins) && fences_by_agents(s) &&
 				 m->fence_request != QD_FENCE_REQUEST_POISON_PILL;
 
 	return m->evict_next_tick || (fence_is_requested(m) && !agent_first);
@@ -251,5 +253,6 @@ struct qd_eviction_notice qd_peer_notice(const struct qd_state *s, uint32_t id)
 		.wall_s = m->evicted_wall_s,
 		.fenced = peer_fenced(m),
 		.fenced_seq = peer_fenced(m) ? qd_block_heartbeat_seq(&m->block) : 0,
+		.reported_off = peer_fenced(m) || m->survived_fencing,
 	};
 }

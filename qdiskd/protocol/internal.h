@@ -425,7 +425,10 @@ void liveness_discard_unconfirmed(struct qd_state *s);
 /** Return the time until which no peer can have declared this node dead. */
 uint64_t safe_from_eviction_until_ms(const struct qd_state *s);
 
-/** Request self-fencing if it is due. See qdisk-protocol(7), "Self-fencing". */
+/**
+ * Request self-fencing if it is due, or the kill of the local corosync that takes its place. See
+ * qdisk-protocol(7), "Self-fencing".
+ */
 void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
 
 /**
@@ -673,6 +676,7 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 enum own {
 	OWN_OK, /* continue the cycle; if the slot is unreadable, the write is no heartbeat */
 	OWN_STALE_READ, /* stale read: write this node's block, and ignore everything that was read */
+	OWN_EVICTED,	/* this node has been evicted: write nothing, and begin a new incarnation */
 	OWN_TERMINATE, /* self-fencing or an exit was requested: write nothing */
 };
 

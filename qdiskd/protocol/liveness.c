@@ -300,7 +300,7 @@ static bool view_reaches_cs_quorum(const struct qd_state *s)
 	return s->cs.quorum && votes >= s->cs.quorum;
 }
 
-/* Return true if this node must self-fence to prevent split brain, because its view still depends
+/* Return true if this node must end its view to prevent split brain, because that view depends
  * on the quorum disk vote after vote_lifetime. Peers are about to stop waiting, and may then become
  * quorate. This also schedules a wake-up for the first deadline that is still to come. */
 static bool vote_outlasts_lifetime(struct qd_state *s, uint64_t now_ms)
@@ -323,8 +323,18 @@ static bool vote_outlasts_lifetime(struct qd_state *s, uint64_t now_ms)
 	return true;
 }
 
-/* There are two conditions for self-fencing. The first prevents split brain and cannot be disabled.
- * The second applies only with io_timeout, paranoid or a watchdog. */
+/* End a view that is quorate because of a vote that should have expired. Killing corosync achieves
+ * that, so a node resets itself only if it is configured to do so in similar cases. */
+static void expired_view_end(struct qd_state *s, struct qd_actions *out)
+{
+	if (s->params.rejoins && !s->params.self_fence_on_timeout)
+		kill_local_corosync(s, QD_LOGMSG_EXPIRED_VOTE, out);
+	else
+		self_fence(s, out, QD_SELF_FENCE_QUORATE);
+}
+
+/* There are two conditions. The first prevents split brain and cannot be disabled. The second
+ * applies only with io_timeout, paranoid or a watchdog. */
 void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	uint64_t now_ms = in->now_ms;
@@ -338,10 +348,10 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 	if (s->finished || !s->liveness.last_write_ms || survivor_lease_valid(s, now_ms))
 		return;
 
-	/* Self-fence if the vote has outlasted its lifetime. Otherwise self-fence if no peer has
+	/* End the view if the vote has outlasted its lifetime. Otherwise self-fence if no peer has
 	 * had evidence of this node for too long, except during a disk outage. */
 	if (vote_outlasts_lifetime(s, now_ms))
-		self_fence(s, out, QD_SELF_FENCE_QUORATE);
+		expired_view_end(s, out);
 	else if (s->params.self_fence_on_timeout && !s->liveness.disk_outage &&
 		 check_deadline(s, liveness_deadline_ms(s), now_ms))
 		self_fence(s, out, QD_SELF_FENCE_HEARTBEAT);

@@ -6,12 +6,12 @@
 
 static const char version[QD_VERSION_LEN] = QD_VERSION;
 
-/* Return true if this node has been evicted and must self-fence.
+/* Return true if this node has been evicted.
  *
  * A notice applies if it names the current incarnation. Until that incarnation has completed
  * a write, one that names the previous incarnation of this process applies too, so that a
  * stalled daemon cannot escape by starting over. Older notices are ignored; otherwise the node
- * would self-fence after every boot. A CMAN master overwrites this node's block instead. That names
+ * would be evicted after every boot. A CMAN master overwrites this node's block instead. That names
  * no incarnation, and applies once this process has completed a write. */
 static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slot)
 {
@@ -25,6 +25,23 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slo
 		return true;
 	return !s->self.has_heartbeat && s->self.past_incarnation &&
 	       victim == s->self.past_incarnation;
+}
+
+/* Obey an eviction. No rule relies on the victim's reset, except for poison-pill fencing, which
+ * needs a watchdog. A node that has not been configured to reset itself therefore only starts over.
+ *
+ * The exception is a node that has been reported as off. The cluster has meant to stop that node,
+ * may be running its services elsewhere, and evicts each of its incarnations until it has booted. */
+static enum own eviction_obey(struct qd_state *s, const struct qd_slot *slot,
+			      struct qd_actions *out)
+{
+	if (!s->params.rejoins || slot->eviction.reported_off) {
+		self_fence(s, out, QD_SELF_FENCE_EVICTED);
+		return OWN_TERMINATE;
+	}
+	logmsg_add(out, QD_LOGMSG_REJOINING, s->params.node_id,
+		   slot->eviction.victim ? slot->eviction.evictor : slot->block.writer_id, 0);
+	return OWN_EVICTED;
 }
 
 /* Exit because another node uses this node's ID. */
@@ -109,10 +126,8 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 	if (s->own.unreadable && !s->vote.stale_read_logged)
 		logmsg_add(out, QD_LOGMSG_SLOT_GOOD, s->params.node_id, 0, 0);
 	s->own.unreadable = false;
-	if (eviction_applies(s, slot)) {
-		self_fence(s, out, QD_SELF_FENCE_EVICTED);
-		return OWN_TERMINATE;
-	}
+	if (eviction_applies(s, slot))
+		return eviction_obey(s, slot, out);
 	if (b->state == QD_STATE_EVICTED) {
 		/* The eviction was meant for an earlier daemon, and is simply overwritten. */
 	} else if (b->incarnation == s->self.incarnation && b->writer_id == s->params.node_id) {
@@ -186,6 +201,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 	memcpy(ext->node_name, s->params.node_name, sizeof(ext->node_name));
 	memcpy(ext->version, version, sizeof(ext->version));
 	ext->flags |= fencing_input_flags(in);
+	ext->flags |= s->params.rejoins ? QD_EXT_REJOINS : 0u;
 }
 
 void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)

@@ -49,6 +49,15 @@ static void incarnation_begin(struct qd_state *s, uint64_t incarnation, uint64_t
 	s->membership.recorded_ms = 0;
 }
 
+/* Start over after an eviction. The notice stays on the disk until the peers have read the new
+ * incarnation, and must not be obeyed again. */
+static void rejoin(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	incarnation_begin(s, in->random, in->now_ms);
+	s->self.past_incarnation = 0;
+	out->want_immediate_cycle = true;
+}
+
 void qd_state_init(struct qd_state *s, const struct qd_params *params, uint64_t incarnation,
 		   uint64_t now_ms)
 {
@@ -267,6 +276,8 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 		return;
 	}
 	own = own_check(s, in, out);
+	if (own == OWN_EVICTED)
+		rejoin(s, in, out);
 
 	/* After a stale read the peers' slots are ignored, but this node still writes its own. The
 	 * old block may really be on the disk, because a delayed write has overwritten a newer one,

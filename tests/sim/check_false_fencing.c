@@ -2,7 +2,7 @@
 /* The property no-false-fencing: a node is not fenced, evicted or reset if it has shown that it is
  * alive within the last eviction_timeout. qdisk-safety(7) defines the property and its
  * exemptions. The property no-eviction-of-silent-member has the same exemptions, and is checked here
- * too. */
+ * too, as is no-unrequested-reset. */
 #include "sim.h"
 
 /* A path_timeout of 0 is the default if interval or tko is set explicitly. */
@@ -256,6 +256,33 @@ void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_
 {
 	if (!exempt(w, n, sim_by_id(w, id)) && !n->wrong_disk && !w->setup.defects)
 		sim_fail(w, "no-false-fencing", id, "is said to write to another quorum disk");
+}
+
+/* Return true if the node's configuration asks for a reset for this reason, or if the cluster has
+ * tried to power the node off. This does not use params.rejoins, which is under test. */
+static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence reason)
+{
+	const bool always = !n->file.corosync_conf_only || n->d.params.watchdog;
+
+	switch (reason) {
+	case QD_SELF_FENCE_SCORE:
+		return n->d.params.reboot;
+	case QD_SELF_FENCE_EVICTED:
+		return always || n->undead;
+	case QD_SELF_FENCE_HEARTBEAT:
+		return n->d.params.self_fence_on_timeout;
+	case QD_SELF_FENCE_QUORATE:
+		return always || n->d.params.self_fence_on_timeout;
+	}
+	return false;
+}
+
+/* no-unrequested-reset: a node resets itself only if the administrator has asked for that. */
+void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self_fence reason)
+{
+	if (!reset_was_requested(n, reason))
+		sim_fail(w, "no-unrequested-reset", n->id,
+			 "resets itself although no setting asks for that");
 }
 
 /* With reboot="1", a node may reboot only if a peer with a sufficient score is running. The node

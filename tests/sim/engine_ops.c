@@ -232,6 +232,7 @@ static void op_self_fence(void *ctx, enum qd_self_fence reason)
 	n->self_fenced = true;
 	n->self_fence_reason = reason;
 	n->world->stats.self_fences++;
+	sim_check_reset(n->world, n, reason);
 	if (reason == QD_SELF_FENCE_HEARTBEAT || reason == QD_SELF_FENCE_QUORATE)
 		sim_check_false_fencing(n->world, NULL, n,
 					"resets itself though others know that it lives");
@@ -279,6 +280,7 @@ static void op_log(void *ctx, const struct qd_logmsg *logmsg)
 	struct sim_node *n = node_of(ctx);
 
 	n->world->stats.evictions += logmsg->id == QD_LOGMSG_EVICTION;
+	n->world->stats.rejoins += logmsg->id == QD_LOGMSG_REJOINING;
 	n->world->stats.elections += logmsg->id == QD_LOGMSG_MASTER;
 	if (logmsg->id == QD_LOGMSG_FENCE_OK)
 		sim_check_fenced(n->world, n, logmsg->node);

@@ -286,6 +286,7 @@ void sim_liveness_processed(struct sim_world *w, const struct sim_node *by);
 void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 			     const struct sim_node *victim, const char *what);
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id);
+void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self_fence reason);
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
 void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n); /* after each tick */
 

@@ -31,7 +31,7 @@ static void report_setup(const struct sim_setup *s, const char *prefix)
 	printf("%s%u nodes; interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u; token %u ms, consensus %u ms\n",
 	       prefix, s->nodes, s->timings.interval_ms, s->timings.tko, s->timings.tko_up,
 	       s->timings.upgrade_wait, s->timings.master_wait, s->token_ms, s->consensus_ms);
-	printf("%s%s the assumption that what is frozen for heartbeat_timeout is reset%s%s%s%s%s%s%s%s\n",
+	printf("%s%s the assumption that what is frozen for heartbeat_timeout is reset%s%s%s%s%s%s%s%s%s\n",
 	       prefix, s->stall_reset ? "with" : "without", s->watchdog ? "; watchdog" : "",
 	       s->io_timeout ? "; io_timeout" : "",
 	       s->poison_pill ? "; poison-pill fencing"
@@ -40,7 +40,10 @@ static void report_setup(const struct sim_setup *s, const char *prefix)
 	       s->heuristics ? "; heuristics" : "", s->reboot ? "; reboot" : "",
 	       s->restart ? "; daemons are started again" : "",
 	       s->boot_max_ms ? "; machines boot again" : "",
-	       s->fence_requests ? "; nodes are fenced on demand" : "");
+	       s->fence_requests ? "; nodes are fenced on demand" : "",
+	       s->without_cluster_conf && !sim_kind_has_files(s->kind)
+		       ? "; nodes without cluster.conf"
+		       : "");
 }
 
 static void report_plan(const struct sim_setup *s, const char *prefix)
@@ -95,11 +98,11 @@ void sim_report_totals(const struct sim_stats *s, double wall, double cpu, const
 	       prefix, s->seeds, hours, wall, cpu, hours / cpu, prefix, s->events, s->cycles,
 	       s->polls, s->memberships);
 	printf("%s%" PRIu64 " masters by election, %" PRIu64 " evictions, %" PRIu64
-	       " self-fences, %" PRIu64 " fencings, %" PRIu64
+	       " self-fences, %" PRIu64 " rejoins, %" PRIu64 " fencings, %" PRIu64
 	       " corosyncs ended for a stale vote, %" PRIu64 " nodes went on without the disk\n"
 	       "%sfaults:",
-	       prefix, s->elections, s->evictions, s->self_fences, s->fences, s->killed_corosyncs,
-	       s->outage_mode_entries, prefix);
+	       prefix, s->elections, s->evictions, s->self_fences, s->rejoins, s->fences,
+	       s->killed_corosyncs, s->outage_mode_entries, prefix);
 	for (unsigned i = 0; i < SIM_F_COUNT; i++)
 		printf("%s %" PRIu64 " %s", i ? "," : "", s->fault[i],
 		       sim_fault_text((enum sim_fault)i));

@@ -179,6 +179,7 @@ static void stats_add(struct sim_stats *sum, const struct sim_stats *one)
 	sum->polls += one->polls;
 	sum->elections += one->elections;
 	sum->evictions += one->evictions;
+	sum->rejoins += one->rejoins;
 	sum->self_fences += one->self_fences;
 	sum->killed_corosyncs += one->killed_corosyncs;
 	sum->outage_mode_entries += one->outage_mode_entries;

@@ -96,16 +96,29 @@ SCENARIO(checker_reports_watchdog_reset_of_live_node)
 
 SCENARIO(checker_reports_self_fence_of_live_node)
 {
-	sim_stage(w, sim_stage_default_times(3));
+	struct sim_setup s = sim_stage_default_times(3);
+
+	s.io_timeout = true;
+	sim_stage(w, s);
 	w->node[1].ops.self_fence(w->node[1].ops.ctx, QD_SELF_FENCE_HEARTBEAT);
 	reported(w, "no-false-fencing", "resets itself though others know that it lives");
+}
+
+SCENARIO(checker_reports_reset_that_no_setting_asks_for)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.without_cluster_conf = UINT32_MAX;
+	sim_stage(w, s);
+	w->node[1].ops.self_fence(w->node[1].ops.ctx, QD_SELF_FENCE_EVICTED);
+	reported(w, "no-unrequested-reset", "no setting asks for that");
 }
 
 SCENARIO(checker_reports_score_reboot_when_no_peer_has_sufficient_score)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 
-	s.heuristics = true;
+	s.heuristics = s.reboot = true;
 	sim_stage(w, s);
 	w->node[0].score = w->node[1].score = 0;
 	sim_stage_pass(w, 3000);

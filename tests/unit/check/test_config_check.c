@@ -273,6 +273,11 @@ CASE(check_warns_of_missing_fencing_without_cluster_conf_and_pacemaker, NULL, go
      assert_only("no-fencing", QD_SEV_WARNING, "qdiskd has no fence device"),
      inputs.pacemaker = true, check_configuration(&inputs, &report), is(report.count, 0))
 
+CASE(check_accepts_the_defaults_without_cluster_conf_if_they_are_explicit, NULL, good(),
+     config.corosync_conf_only = true, config.node_count = 0, inputs.pacemaker = true,
+     config.reboot = config.allow_kill = 0, check_configuration(&inputs, &report),
+     is(report.count, 0))
+
 /* Findings that do not fit in the report must still be counted, and must not overflow it. */
 TEST(check_counts_findings_that_do_not_fit_in_the_report)
 {

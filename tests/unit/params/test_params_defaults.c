@@ -200,6 +200,22 @@ CASE(policy_settings_have_the_documented_defaults, three, assert_accepted(),
      assert_false(params.self_fence_on_timeout), assert_false(params.master_wins),
      is(params.min_score, 0))
 
+TEST(node_without_cluster_conf_is_reset_only_on_request, three)
+{
+	assert_accepted();
+	assert_false(params.rejoins);
+	config.corosync_conf_only = true;
+	assert_accepted();
+	assert_true(params.rejoins);
+	assert_false(params.reboot || params.allow_kill || params.self_fence_on_timeout);
+	config.reboot = config.allow_kill = 1;
+	assert_accepted();
+	assert_true(params.rejoins && params.reboot && params.allow_kill);
+	strcpy(config.watchdog, "/dev/watchdog");
+	assert_accepted();
+	assert_false(params.rejoins);
+}
+
 TEST(policy_defaults_can_be_overridden, three)
 {
 	config.reboot = config.allow_kill = 0;

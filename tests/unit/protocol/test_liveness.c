@@ -163,6 +163,13 @@ CASE(node_self_fences_if_vote_is_still_counted_after_vote_lifetime, follower, al
      alarm_at(SELF_FENCE_DELAY - 1), is(m.self_fence, -1), alarm_at(SELF_FENCE_DELAY),
      is(m.self_fence, QD_SELF_FENCE_QUORATE))
 
+CASE(node_that_rejoins_kills_its_corosync_instead_of_self_fencing, follower,
+     m.s.params.rejoins = true, m.s.params.self_fence_on_timeout = false, alone_and_quorate(),
+     alarm_at(SELF_FENCE_DELAY), is(m.self_fence, -1), is(m.local_corosync_kills, 1))
+CASE(io_timeout_asks_for_self_fencing_if_vote_is_still_counted, follower, m.s.params.rejoins = true,
+     m.s.params.self_fence_on_timeout = true, alone_and_quorate(), alarm_at(SELF_FENCE_DELAY),
+     is(m.self_fence, QD_SELF_FENCE_QUORATE))
+
 CASE(longer_vote_lifetime_does_not_apply_before_it_is_read_back, follower, alone_and_quorate(),
      m.s.params.token_ms *= 2, alarm_at(SELF_FENCE_DELAY), is(m.self_fence, QD_SELF_FENCE_QUORATE))
 

@@ -120,6 +120,34 @@ CASE(no_action_follows_self_fence, follower, evict(2, 1, INCARNATION), cycles(3)
      cycles(3), is(m.own_writes + m.votes[0] + m.votes[1] + m.pets, 0),
      assert_true(m.s.wake_ms == UINT64_MAX))
 
+/* ---- Evicted, without a setting that asks for a reset ---- */
+
+static void rejoining_follower(void)
+{
+	follower();
+	m.s.params.rejoins = true;
+}
+
+/* The notice is still on the disk in all later cycles. */
+static void assert_rejoins_once(void)
+{
+	cycles(3 * TKO);
+	assert_int_equal(m.self_fence, -1);
+	assert_int_equal(m.logged[QD_LOGMSG_REJOINING], 1);
+	assert_true(written()->incarnation != INCARNATION);
+	assert_true(written()->ext.flags & QD_EXT_REJOINS);
+	assert_int_equal(m.cast, 1);
+}
+
+CASE(evicted_node_withdraws_its_vote_and_rejoins, rejoining_follower, evict(2, 1, INCARNATION),
+     cycle(), is(m.cast, 0), is(m.own_writes, 0), is(m.s.role, QD_STATE_INIT),
+     assert_rejoins_once())
+CASE(node_rejoins_after_cman_eviction, rejoining_follower, peer_is_cman(1), cycles(3),
+     evict_by_overwriting(2, 1), cycle(), is(m.cast, 0), cycles(3), is(m.self_fence, -1),
+     is(m.logged[QD_LOGMSG_REJOINING], 1), is(written()->state, QD_STATE_INIT))
+CASE(node_that_was_reported_as_off_self_fences_instead_of_rejoining, rejoining_follower,
+     evict_as_fenced(2, 1), cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
+
 /* ---- Foreign and stale blocks ---- */
 
 static void foreign(uint64_t heartbeat_seq)

@@ -135,11 +135,40 @@ dead_master_is_replaced_and_reported_on_a_slow_disk() {
 	refute grep -E 'is writing|recently written' "$RIG_ST/output"
 }
 
+# One cable carries both corosync and the disk. There is no cluster.conf, and no setting asks for a
+# reset.
+evicted_node_rejoins_without_a_reset() {
+	local master victim corosync since
+	qdiskd_without_cluster_conf
+	corosync_conf_only 'label: rig;fence: none'
+	cluster_join 1 2
+	await 60 agree 1 2
+	master=$(a_master)
+	victim=$(others "$master")
+	corosync=$(service_pid corosync "$victim")
+	since=$(rig_now)
+	lun_path "$victim" hang rw
+	cable_down "$victim"
+	nap 10
+	await 60 log_contains "$master" "Writing eviction notice for node $victim"
+	await 60 status_is "$victim" '.corosync.members | length' 1
+	cable_up "$victim"
+	lun_path "$victim" ok
+	await 60 log_contains "$victim" "it is not reset, and rejoins as a new incarnation"
+	await 60 agree 1 2
+	no_node_died "$since"
+	[ "$(service_pid corosync "$victim")" = "$corosync" ]
+	await 60 recorded "$master" rejoining
+	node_exec "$master" "$RIG_BUILD/qdisk-tool" why | tr -s '\n ' ' ' > "$RIG_ST/output"
+	grep -q "n$victim read its eviction and began to rejoin" "$RIG_ST/output"
+	grep -q "one cable, network adapter or switch carries both" "$RIG_ST/output"
+}
+
 [ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \
 	blackout_and_manual_confirmation_are_explained cluster_stop_is_explained \
 	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
 	journal_is_used_while_only_writes_fail state_of_hung_daemon_is_unknown \
-	dead_master_is_replaced_and_reported_on_a_slow_disk
+	dead_master_is_replaced_and_reported_on_a_slow_disk evicted_node_rejoins_without_a_reset
 for name; do
 	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty
 	scenario "$name"
