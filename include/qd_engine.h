@@ -238,7 +238,7 @@ void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
 void qd_engine_set_booted(struct qd_engine *engine, bool booted);
 
 /**
- * Take over what the previous daemon has left in `memory`, and keep qd_guard_memory() there from now
+ * Take over what the previous daemon has left in `memory`, and keep qd_memory() there from now
  * on. Call this before the first tick.
  *
  * @param memory  must outlive the daemon, and be 0 after each boot; the caller keeps ownership
@@ -359,6 +359,12 @@ void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pil
  * @param seconds  length of the window from now, at most QD_MAINTENANCE_MAX_S; 0 ends it
  */
 void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds);
+
+/**
+ * Let this partition start although its data may be outdated. That holds until this node reboots. The
+ * caller must have obtained the administrator's confirmation.
+ */
+void qd_engine_accept_outdated(struct qd_engine *engine);
 
 /**
  * Apply new parameters after a reload.

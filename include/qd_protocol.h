@@ -53,6 +53,8 @@ enum qd_input_type {
 	QD_INPUT_STOP, /* an administrator requests a clean shutdown */
 	/* An administrator begins or ends a maintenance window: `maintenance_s`. */
 	QD_INPUT_MAINTENANCE,
+	/* An administrator lets this partition start although its data may be outdated. */
+	QD_INPUT_ACCEPT_OUTDATED,
 };
 
 /** The outcome of a read from or a write to the quorum disk. */
@@ -315,6 +317,19 @@ void qd_step_enforce(struct qd_state *state, const struct qd_input *in, struct q
  */
 bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 
+/**
+ * Return what the next daemon must know if it starts before this node has rebooted: the value of
+ * qd_guard_memory(), and whether this node has been quorate since it booted.
+ */
+uint64_t qd_memory(const struct qd_state *state);
+
+/**
+ * Take over the previous daemon's knowledge. Call this before the first step.
+ *
+ * @param memory  the last result of qd_memory(), or 0 after a boot
+ */
+void qd_recall(struct qd_state *state, uint64_t memory);
+
 /* ---- Disk outages: qdisk-protocol(7), "Outage mode" ---- */
 
 /** Return true if this node is ready for outage mode: it does not depend on the disk alone. */
@@ -480,6 +495,7 @@ uint32_t qd_peer_silent_intervals(const struct qd_state *state, uint32_t node_id
  *  - fencing the peer has failed, or has only cut it off from shared storage;
  *  - the peer is not a member, and has neither shut down nor been fenced;
  *  - the peer may be quorate in outage mode, or this node needs first-hand news of it;
+ *  - the peer may have newer data than this partition;
  *  - the peer is not a member, and its slot has never been readable; or
  *  - the quorum disk is fresh, and the peer has never written to it.
  *

@@ -414,7 +414,26 @@ static size_t on_fence_done(const struct request *q)
 	return reply(q, "ok", "the node is recorded as fenced");
 }
 
-/* An administrator confirms that the node is off. The reply is "NAME ID", for Pacemaker. */
+/* Name the nodes whose newer data a start of this partition would discard. */
+static size_t reply_outdated(const struct request *q)
+{
+	char names[512] = "";
+
+	qd_node_list_add(names, sizeof(names), &q->d->cs_config,
+			 q->d->engine.state.outdated.awaited);
+	return reply(q, "outdated", names);
+}
+
+static void outdated_accept(const struct request *q)
+{
+	log_line(LOG_WARNING,
+		 "the administrator lets this node start without %s, whose data may be newer",
+		 daemon_node_name(q->d, q->id));
+	qd_engine_accept_outdated(&q->d->engine);
+}
+
+/* An administrator confirms that the node is off. The reply is "NAME ID", for Pacemaker. If the node
+ * may have newer data, the request must end with the word "discard". */
 static size_t on_fence_ack(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
@@ -442,6 +461,11 @@ static size_t on_fence_ack(const struct request *q)
 			       "run this command on the master; the master is %s",
 			       daemon_node_name(q->d, s->master));
 		return reply(q, "refused", reason);
+	}
+	if (qd_has(s->outdated.awaited, q->id)) {
+		if (strcmp(q->rest, " discard") != 0)
+			return reply_outdated(q);
+		outdated_accept(q);
 	}
 	report_outcome(q, "fence-confirmed", "overridden by administrator intervention");
 	fencing_confirmed(q->d, q->id);

@@ -278,7 +278,7 @@ int engine_ops_open(struct daemon *d)
 {
 	_Atomic uint64_t *memory = NULL; /* stays mapped until the process ends */
 	bool booted;
-	int rc = file_map_word(RUN_DIR "/outage-memory", &memory);
+	int rc = file_map_word(RUN_DIR "/memory", &memory);
 
 	if (rc == 0)
 		rc = parts_open(d);

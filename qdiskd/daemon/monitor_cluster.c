@@ -93,18 +93,32 @@ static const char *const value_name[] = {
 	"token",	"votes",	"expected_votes", "interval",	       "tko",
 	"tko_up",	"upgrade_wait", "master_wait",	  "path_timeout",      "timeout",
 	"sync_timeout", "min_score",	"heuristics",	  "master_wins",       "reboot",
-	"allow_kill",	"outage_mode",	"fencing",	  "fence=poison_pill",
+	"allow_kill",	"outage_mode",	"fencing",	  "fence=poison_pill", "wait_for_last",
 };
 #define VALUES (sizeof(value_name) / sizeof(value_name[0]))
 
 static struct cs_values values_of(const struct qd_params *p)
 {
-	struct cs_values v = { { p->token_ms, p->votes, p->expected, p->timings.interval_ms,
-				 p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait,
-				 p->timings.master_wait, (uint32_t)p->path_timeout_ms,
-				 p->device_timeout_ms, p->sync_timeout_ms, p->min_score,
-				 p->heuristic_count, p->master_wins, p->reboot, p->allow_kill,
-				 p->outage_mode, p->fencing, p->poison_pill } };
+	struct cs_values v = { { p->token_ms,
+				 p->votes,
+				 p->expected,
+				 p->timings.interval_ms,
+				 p->timings.tko,
+				 p->timings.tko_up,
+				 p->timings.upgrade_wait,
+				 p->timings.master_wait,
+				 (uint32_t)p->path_timeout_ms,
+				 p->device_timeout_ms,
+				 p->sync_timeout_ms,
+				 p->min_score,
+				 p->heuristic_count,
+				 p->master_wins,
+				 p->reboot,
+				 p->allow_kill,
+				 p->outage_mode,
+				 p->fencing,
+				 p->poison_pill,
+				 p->wait_for_last } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;

@@ -118,6 +118,23 @@ static qd_mask unreadable_slots(const struct qd_state *state)
 	return slots;
 }
 
+/* A daemon that is initializing has not seen yet which nodes run, unless it has no disk to watch. */
+static struct status_outdated outdated_of(const struct qd_state *state)
+{
+	const bool settled = state->role != QD_STATE_INIT || qd_runs_without_disk(state);
+	struct status_outdated o = { .awaited = settled ? state->outdated.awaited : 0 };
+
+	for_each_node (id, o.awaited & state->outdated.newest.members) {
+		const struct qd_peer *m = &state->peer[id - 1];
+
+		if (m->readable && m->block.writer_id == id && m->block.wall_s > o.last_wall_s) {
+			o.last_node = id;
+			o.last_wall_s = m->block.wall_s;
+		}
+	}
+	return o;
+}
+
 static void vote_fill(struct daemon *d, const struct qd_state *state)
 {
 	struct status_snapshot *s = &d->snapshot;
@@ -144,6 +161,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		.blockers = qd_outage_blockers(state),
 		.stopped = state->guard.outage.stopped,
 	};
+	s->outdated = outdated_of(state);
 	snapshot_corosync(d);
 }
 

@@ -14,7 +14,7 @@
 
 /* The comparisons below must name every member except the heartbeat counter and the wall clock. */
 #ifdef __LP64__
-static_assert(sizeof(struct qd_status_ext) == 200, "compare the new member in ext_unchanged()");
+static_assert(sizeof(struct qd_status_ext) == 216, "compare the new member in ext_unchanged()");
 static_assert(offsetof(struct qd_block, ext) == 80, "compare the new member in block_unchanged()");
 #endif
 
@@ -43,6 +43,13 @@ static bool fencing_unchanged(const struct qd_status_ext *before, const struct q
 	       before->fence_wall_s == after->fence_wall_s;
 }
 
+static bool last_quorate_unchanged(const struct qd_status_ext *before,
+				   const struct qd_status_ext *after)
+{
+	return before->last_quorate.generation == after->last_quorate.generation &&
+	       before->last_quorate.members == after->last_quorate.members;
+}
+
 static bool ext_unchanged(const struct qd_status_ext *before, const struct qd_status_ext *after)
 {
 	return before->flags == after->flags && qd_ring_id_equal(before->ring, after->ring) &&
@@ -50,7 +57,7 @@ static bool ext_unchanged(const struct qd_status_ext *before, const struct qd_st
 	       before->successor == after->successor && before->quorum == after->quorum &&
 	       before->nodes == after->nodes && before->releases == after->releases &&
 	       timings_unchanged(before, after) && fencing_unchanged(before, after) &&
-	       maintenance_unchanged(before, after) &&
+	       maintenance_unchanged(before, after) && last_quorate_unchanged(before, after) &&
 	       strncmp(before->node_name, after->node_name, sizeof(before->node_name)) == 0 &&
 	       strncmp(before->version, after->version, sizeof(before->version)) == 0;
 }

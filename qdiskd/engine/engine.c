@@ -165,7 +165,7 @@ static void engine_step(struct qd_engine *e, const struct qd_input *in)
 	else
 		qd_step(&e->state, in, &e->out);
 	if (e->memory)
-		*e->memory = qd_guard_memory(&e->state.guard, &e->state.params);
+		*e->memory = qd_memory(&e->state);
 	if (e->state.self.incarnation == e->next_incarnation)
 		e->next_incarnation = e->ops->random(e->ops->ctx);
 	for (uint32_t i = 0; i < e->out.count && !e->ended; i++)
@@ -427,6 +427,11 @@ void qd_engine_maintenance(struct qd_engine *e, uint32_t seconds)
 	engine_step(e, &in);
 }
 
+void qd_engine_accept_outdated(struct qd_engine *e)
+{
+	engine_event(e, QD_INPUT_ACCEPT_OUTDATED);
+}
+
 void qd_engine_reconfig(struct qd_engine *e, const struct qd_params *params)
 {
 	struct qd_input in;
@@ -482,7 +487,7 @@ void qd_engine_set_booted(struct qd_engine *e, bool booted)
 void qd_engine_set_memory(struct qd_engine *e, _Atomic uint64_t *memory)
 {
 	e->memory = memory;
-	qd_guard_recall(&e->state.guard, &e->state.params, *memory);
+	qd_recall(&e->state, *memory);
 }
 
 void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)

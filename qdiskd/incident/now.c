@@ -70,6 +70,19 @@ static void describe_node(json_object *status, json_object *node, char *text)
 	}
 }
 
+/* No event explains a node that has never become quorate, so repeat what the status says. */
+static void describe_wait(json_object *status, char *text)
+{
+	json_object *problems = reply_get(status, "problems");
+
+	for (size_t n = 0; n < reply_count(problems); n++) {
+		json_object *problem = json_object_array_get_idx(problems, n);
+
+		if (strcmp(reply_string(problem, "name"), "outdated") == 0)
+			ADD(" It has no quorum because %s.", reply_string(problem, "text"));
+	}
+}
+
 bool now_describe(const struct timeline *timeline, json_object *status, char text[NOW_TEXT_LEN])
 {
 	const size_t problems = reply_count(reply_get(status, "problems"));
@@ -87,6 +100,7 @@ bool now_describe(const struct timeline *timeline, json_object *status, char tex
 		ADD("Now: %s is %s, and its corosync membership consists of %s.", local,
 		    quorum_state_name(now_quorum(status)),
 		    timeline_node_names(timeline, now_members(status), names));
+	describe_wait(status, text);
 	for (size_t n = 0; n < reply_count(nodes); n++)
 		describe_node(status, json_object_array_get_idx(nodes, n), text);
 	if (problems)

@@ -625,6 +625,7 @@ static void resolve_policy(struct resolver *l)
 	p->heuristic_count = c->heuristic_count;
 	p->fast_failover = or_default(c->fast_failover, 0) != 0;
 	p->waits_for_corosync = !p->fast_failover && !timings_are_explicit(&l->settings);
+	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
 	resolve_resets(c, p);
 	p->fencing = c->fence != QD_FENCE_OFF;
 	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;

@@ -20,6 +20,9 @@ static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
 	if (!disk_is_lost(s) || !qd_needs_first_hand_news(s, id) || survivor_lease_valid(s, now_ms))
 		return 0;
 
+	if (s->outdated.awaited)
+		return 0;
+
 	/* Like wait_for_all, this keeps two nodes from resetting each other after every boot. */
 	return s->guard.outage.joined ? id : 0;
 }

@@ -115,7 +115,15 @@ static void score_log(const struct qd_state *s, enum qd_logmsg_id id, struct qd_
 		   (uint64_t)s->ranking.score_max << 32 | s->ranking.score_required);
 }
 
-/* Stop running, as master or otherwise, in favor of a higher-ranked node. */
+/* Stop running, as master or otherwise. */
+static void running_end(struct qd_state *s)
+{
+	drop_bid_and_ack(s);
+	role_set(s, QD_STATE_NONE);
+	s->elect.quorate_set = 0;
+}
+
+/* Stop running in favor of a higher-ranked node. */
 static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	score_log(s,
@@ -123,9 +131,7 @@ static void step_down(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 		  out);
 	s->ranking.outranked = true;
 	s->ranking.stepped_down_ms = s->ranking.score_sufficient ? 0 : now_ms;
-	drop_bid_and_ack(s);
-	role_set(s, QD_STATE_NONE);
-	s->elect.quorate_set = 0;
+	running_end(s);
 }
 
 /* Two nodes that do not know of each other could both become master, because neither evaluates the
@@ -189,7 +195,7 @@ static void start_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 	/* A running node must be able to vote, which requires a working corosync. */
 	if (!cs_usable(&s->cs) || !qd_has(s->cs.members, s->params.node_id))
 		return;
-	if (s->stop.wanted || s->self.heartbeat_lapsed)
+	if (s->stop.wanted || s->self.heartbeat_lapsed || s->outdated.awaited)
 		return;
 	s->ranking.outranked = is_outranked(s, now_ms, /* lasting */ false);
 	if (s->ranking.outranked)
@@ -212,6 +218,8 @@ void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 		s->ranking.stepped_down_ms = s->ranking.logged_ms = 0;
 	if (!runs)
 		start_step(s, now_ms, out);
+	else if (s->outdated.awaited)
+		running_end(s);
 	else if (is_outranked(s, now_ms, /* lasting */ true))
 		step_down(s, now_ms, out);
 	runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;

@@ -291,6 +291,8 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 	peers_update(s, in, out);
 	guard_report_fencing(s);
 	maintenance_update(s, in->now_ms, out);
+	last_quorate_update(s, in);
+	outdated_update(s);
 
 	/* Only ticks advance the counters, so that immediate cycles cannot shorten a timeout. */
 	if (in->tick) {
@@ -441,6 +443,9 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 	case QD_INPUT_MAINTENANCE:
 		maintenance_order(s, in, out);
 		break;
+	case QD_INPUT_ACCEPT_OUTDATED:
+		s->outdated.exempt = true;
+		break;
 	case QD_INPUT_COROSYNC:
 		/* If corosync's quorum has dropped, the guard keeps using the larger one until the
 		 * smaller one is in the slot, where the peers can read it. Write it immediately. */
@@ -456,6 +461,7 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 		return;
 	if (elect_read_due(s, in->now_ms))
 		out->want_immediate_cycle = true;
+	outdated_update(s);
 	outage_step(s, out);
 	outage_fence_step(s, in, out);
 	vote_step(s, in, out);

@@ -460,6 +460,59 @@ static void find_corosync(struct problem_search *f)
 			    "corosync is not running or does not respond");
 }
 
+/* Return the nodes whose qdiskd writes heartbeats, in any state. */
+static qd_mask writing(const struct status_snapshot *s)
+{
+	qd_mask nodes = s->visible | s->initializing;
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
+		nodes |= s->node[i].waiting ? qd_bit(s->node[i].id) : 0;
+	return nodes;
+}
+
+/* Append what the disk shows about the nodes that may have newer data. The clocks of two nodes may
+ * differ, so a last heartbeat can appear to lie in the future. */
+static void add_last_run(char *text, size_t size, const struct status_snapshot *s)
+{
+	const struct status_outdated *o = &s->outdated;
+	char name[STATUS_NAME_LEN];
+
+	if (!o->last_node) {
+		qd_text_add(text, size, "the quorum disk does not show which node ran last");
+		return;
+	}
+	qd_text_add(text, size, "%s ", status_node_name(s, o->last_node, name));
+	if (qd_has(writing(s), o->last_node)) {
+		qd_text_add(text, size, "is running");
+	} else if (o->last_wall_s > s->wall_s) {
+		qd_text_add(text, size,
+			    "ran last, at a time that this node's clock has not reached");
+	} else {
+		qd_text_add(text, size, "last ran ");
+		qd_text_add_time(text, size, 1000 * (s->wall_s - o->last_wall_s));
+		qd_text_add(text, size, " ago");
+	}
+}
+
+static void find_outdated(struct problem_search *f)
+{
+	const struct status_snapshot *s = f->s;
+	const qd_mask awaited = s->outdated.awaited;
+	char names[PROBLEM_LEN] = "", last_run[PROBLEM_LEN] = "";
+
+	if (!awaited || !s->corosync.connected)
+		return;
+	add_list(names, sizeof(names), s, awaited, s->outdated.last_node ? " or " : " and ");
+	add_last_run(last_run, sizeof(last_run), s);
+	add_problem(
+		f, CRITICAL,
+		awaited & writing(s)
+			? votes_remedy(f).text
+			: "start the missing node; to start without it and lose its newer data, "
+			  "verify that it is powered off and run 'qdisk-tool fence-ack --all'",
+		"this node's data may be outdated, so it waits for %s; %s", names, last_run);
+}
+
 static void find_quorum(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -794,7 +847,7 @@ static void find_vote(struct problem_search *f)
 	const struct status_snapshot *s = f->s;
 	bool masters_alone = s->master_wins && s->master && s->master != s->node_id;
 
-	if (!s->corosync.connected)
+	if (!s->corosync.connected || s->outdated.awaited)
 		return;
 
 	/* A failing disk explains a missing vote, except in outage mode, which does not need the
@@ -882,6 +935,8 @@ const struct problem_type problem_types[] = {
 	{ "two-node", .find = find_two_node },
 	{ "device-disabled", .find = find_disabled_device },
 	{ "corosync", .find = find_corosync },
+	/* This waits for a node that boots a moment later. */
+	{ "outdated", .find = find_outdated, .logged = true, .log_after_s = 5 },
 	{ "quorum", .find = find_quorum },
 	{ "unfencing", .find = find_unfencing },
 	{ "storage-access", .find = find_storage_access, .logged = true,

@@ -159,6 +159,13 @@ struct status_snapshot {
 		 * stopped; otherwise 0. */
 		qd_mask stopped;
 	} outage;
+	struct status_outdated {
+		qd_mask awaited; /* the absent nodes that may have newer data; 0 if none has */
+		/* The one of them that the disk records as having run last, and the time of its last
+		 * heartbeat in seconds since 1970. Both are 0 if the disk does not show it. */
+		uint32_t last_node;
+		uint64_t last_wall_s;
+	} outdated;
 	bool master_wins;  /* only the master casts the vote */
 	bool mark_voting;  /* this node's voting mark is set */
 	qd_mask mark_view; /* the view that the voting mark records */

@@ -260,6 +260,17 @@ static int pacemaker_confirm(uint32_t node_id, const char *node)
 	return TOOL_OK;
 }
 
+/* Ask whether to give up the data of these nodes. No option answers this question, because a script
+ * that confirms a fencing must not discard data. */
+static bool discard_confirmed(const char *nodes)
+{
+	(void)fputs("WARNING: this node's data may be outdated. If it starts now, newer data on ",
+		    stdout);
+	tool_text_show(stdout, nodes);
+	(void)puts("\nmay be lost, including changes of the cluster's configuration.");
+	return answered("Start with this node's data", "discard");
+}
+
 static int declare_off(const char *socket, const char *node)
 {
 	char request[REQUEST_MAX], reply[REPLY_MAX], *id = reply + strlen("ok ");
@@ -268,6 +279,12 @@ static int declare_off(const char *socket, const char *node)
 
 	(void)snprintf(request, sizeof(request), "fence-ack %s", node);
 	code = ask(socket, request, reply);
+	if (code == TOOL_OK && begins(reply, "outdated ")) {
+		if (!discard_confirmed(reply + strlen("outdated ")))
+			return nothing_done();
+		qd_text_add(request, sizeof(request), " discard");
+		code = ask(socket, request, reply);
+	}
 	if (code != TOOL_OK)
 		return code;
 	if (!begins(reply, "ok "))

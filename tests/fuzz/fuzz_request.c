@@ -23,6 +23,8 @@ static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t inc
 			enum qd_fence_result result, bool first_hand);
 #define qd_engine_maintenance stub_maintenance
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
+#define qd_engine_accept_outdated stub_accept_outdated
+static void stub_accept_outdated(struct qd_engine *engine);
 #define reload_reply stub_reload
 static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size);
 #include "daemon/control.c"
@@ -65,6 +67,12 @@ static void stub_maintenance(struct qd_engine *engine, uint32_t seconds)
 	(void)engine;
 	MUST(by_root);
 	MUST(seconds <= QD_MAINTENANCE_MAX_S);
+}
+
+static void stub_accept_outdated(struct qd_engine *engine)
+{
+	(void)engine;
+	MUST(by_root);
 }
 
 bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)

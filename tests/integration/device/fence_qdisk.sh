@@ -43,7 +43,7 @@ agent() {
 		{ [ -z "$output" ] || grep -qF -- "$output" "$tmp/output"; }
 }
 
-plan 19
+plan 20
 metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
 check metadata_is_xml metadata_is_xml
 joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
@@ -103,6 +103,12 @@ ack_twice() {
 		ack 'yes\nyes\n' 1 && [ ! -s "$tmp/requests" ] && ack '' 1 -y && [ ! -s "$tmp/requests" ]
 }
 check fence_ack_asks_twice ack_twice
+ack_outdated() { printf 'outdated n2\nok x\n' > "$tmp/answers" && ack "$@" -y -y && grep -q 'newer data on n2' "$tmp/output"; }
+ack_discards() {
+	ack_outdated '' 1 && ack_outdated 'yes\n' 1 && [ "$(cat "$tmp/requests")" = 'fence-ack n2' ] &&
+		ack_outdated 'discard\n' 0 && grep -qx 'fence-ack n2 discard' "$tmp/requests"
+}
+check fence_ack_asks_before_it_discards_newer_data_even_with_yes ack_discards
 ack_refused() {
 	echo 'refused its last heartbeat is too recent' > "$tmp/answers"
 	rm -f "$tmp/confirmed"

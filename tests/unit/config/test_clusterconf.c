@@ -79,6 +79,7 @@ static const struct row rows[] = {
 	FLAG_ROW(master_wins),
 	FLAG_ROW(watchdog_outside),
 	FLAG_ROW(fast_failover),
+	FLAG_ROW(wait_for_last),
 	{ "quorumd",
 	  "fence",
 	  Q(fence),

@@ -97,6 +97,7 @@ static const struct row {
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
 	{ "quorumd", "watchdog_outside", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "fast_failover", { "0", "1" }, { "2", "maybe" } },
+	{ "quorumd", "wait_for_last", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "outage_mode", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "fence_delay", { "1s", "5000ms" }, { "999ms", "never" } },
 	{ "quorumd",

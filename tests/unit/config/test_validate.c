@@ -27,6 +27,7 @@ static const struct {
 	WRONG(reboot, BIG, "reboot"),
 	WRONG(watchdog_outside, BIG, "watchdog_outside"),
 	WRONG(fast_failover, BIG, "fast_failover"),
+	WRONG(wait_for_last, BIG, "wait_for_last"),
 	WRONG(self_fence_on_timeout, BIG, "io_timeout"),
 	WRONG(fence, BIG, "fence"),
 	WRONG(fence, UNSET, "fence"),

@@ -86,6 +86,16 @@ TEST(block_that_differs_only_in_its_release_is_replaced_durably, steady)
 	is(w.durable_writes[ME], 1);
 }
 
+TEST(block_that_differs_only_in_its_last_quorate_membership_is_replaced_durably, steady)
+{
+	struct qd_block late = engine.state.own.block;
+
+	late.ext.last_quorate.generation--;
+	slot_put(ME, &late);
+	follow(1);
+	is(w.durable_writes[ME], 1);
+}
+
 TEST(heartbeat_is_durable_while_a_peer_misses_heartbeats, steady)
 {
 	for (unsigned i = 0; i < 3; i++) {

@@ -110,6 +110,8 @@ const struct row status_ext_rows[] = {
 	{ 112 + 76, "00001388" },	   /* watchdog 5000 ms */
 	{ 112 + 80, "0000012c" },	   /* read 300 us */
 	{ 112 + 84, "00000190" },	   /* releases the incarnation with the tag 400 */
+	{ 112 + 344, "0000000102030405" }, /* last quorate membership: generation */
+	{ 112 + 352, "0601000000000000" }, /* its nodes: 2, 3 and 9 */
 	{ 112 + 88, "00000004" },	   /* last fence: node 4 */
 	{ 112 + 92, "00000002" },	   /* failed */
 	{ 112 + 96, "000000006b01f700" },  /* when */
@@ -204,6 +206,8 @@ struct qd_block make_block(bool ext)
 	b.ext.notices = 0xb8b7b6b5b4b3b2b1u;
 	b.ext.watchdog_ms = 5000;
 	b.ext.releases = 400;
+	b.ext.last_quorate =
+		(struct qd_last_quorate){ .generation = 0x0102030405, .members = 0x106 };
 	b.ext.vote_lifetime_ms = 15000;
 	b.ext.fence_victim = 4;
 	b.ext.fence_result = QD_FENCE_FAILED;
@@ -266,6 +270,8 @@ void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *
 	assert_true(a->notices == b->notices);
 	assert_int_equal(a->watchdog_ms, b->watchdog_ms);
 	assert_int_equal(a->releases, b->releases);
+	assert_int_equal(a->last_quorate.generation, b->last_quorate.generation);
+	assert_int_equal(a->last_quorate.members, b->last_quorate.members);
 	assert_int_equal(a->fence_victim, b->fence_victim);
 	assert_int_equal(a->fence_result, b->fence_result);
 	assert_true(a->fence_wall_s == b->fence_wall_s);

@@ -303,6 +303,11 @@ TEST(generated_quorum_section_is_truncated_to_fit_the_buffer, three)
 	assert_int_equal(text[20], 'x');
 }
 
+CASE(wait_for_last_is_the_default_only_without_cluster_conf, two, assert_accepted(),
+     is(params.wait_for_last, false), config.corosync_conf_only = true, assert_accepted(),
+     is(params.wait_for_last, true), config.wait_for_last = 0, assert_accepted(),
+     is(params.wait_for_last, false))
+
 TEST(outage_mode_is_enabled_by_default_if_all_nodes_have_power_fencing, two)
 {
 	config.outage_mode = QD_UNSET;

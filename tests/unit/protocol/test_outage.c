@@ -418,6 +418,22 @@ TEST(poison_pill_is_refused_for_a_peer_that_announces)
 
 /* ---- With the disk: one of a pair ---- */
 
+/* The node has met its peer but has never been quorate, and the disk shows that the peer ran last. */
+static void outdated_in_race(void)
+{
+	race();
+	m.s.params.wait_for_last = true;
+	m.s.outdated.exempt = m.in.cs.quorate = false;
+	m.s.outdated.newest = (struct qd_last_quorate){ .generation = 9, .members = others() };
+	reset_record();
+}
+
+CASE(outdated_node_does_not_race, outdated_in_race,
+     ticks_without_disk(LONG + PROBE_LIMIT / INTERVAL), is(m.fences, 0))
+CASE(outdated_node_does_not_vote_in_outage_mode, outdated_in_race, ticks_without_disk(1),
+     m.s.guard.outage.stopped = m.s.guard.outage.released = others(), ticks_without_disk(LONG),
+     is(m.votes[1], 0), event(QD_INPUT_ACCEPT_OUTDATED, 50), ticks_without_disk(1), is(m.cast, 1))
+
 CASE(block_releases_the_running_peer, pair,
      is(written()->ext.releases, qd_incarnation_tag(PEER_INCARNATION(2))))
 CASE(released_node_takes_over_through_the_disk, pair, m.in.fencing.fencer = QD_FENCER_STOPPED,

@@ -150,6 +150,30 @@ CASE(status_makes_no_prediction_while_an_unreadable_slot_may_hide_a_mark, setup,
 CASE(status_gives_the_remedy_when_fencing_fails, setup, snapshot_fences(),
      assert_shows("  ! fencing of n3 has not succeeded yet, so its services cannot be recovered\n"),
      assert_shows("is powered off, run 'qdisk-tool fence-ack n3'\n"))
+
+/* Node 2 has been off for this long, and ran last. */
+static void waits_for_node_2(int64_t ago_s)
+{
+	two_nodes();
+	snapshot.corosync.quorate = false;
+	snapshot.corosync.members = snapshot.visible = qd_bit(1);
+	snapshot.wall_s = 1700000000;
+	snapshot.outdated = (struct status_outdated){
+		.awaited = qd_bit(2), .last_node = 2, .last_wall_s = (uint64_t)(1700000000 - ago_s)
+	};
+}
+
+CASE(status_names_the_node_that_ran_last_and_the_override, setup, waits_for_node_2(3 * 3600),
+     assert_shows("data may be outdated, so it waits for n2; n2 last ran 3 h ago"),
+     assert_shows("'qdisk-tool fence-ack --all'"))
+CASE(status_gives_no_age_for_a_last_run_in_the_future, setup, waits_for_node_2(-60),
+     assert_shows("n2 ran last, at a time"))
+CASE(status_offers_no_override_while_the_newer_node_runs, setup, waits_for_node_2(0),
+     snapshot.visible |= qd_bit(2), assert_shows("waits for n2; n2 is running"),
+     assert_does_not_show("fence-ack"))
+CASE(status_says_so_if_the_disk_does_not_show_the_last_node, setup, waits_for_node_2(0),
+     snapshot.outdated.last_node = 0, assert_shows("does not show which node ran last"))
+
 /* Node 3 was the last node to fail, but it has since been removed from the cluster. */
 CASE(status_omits_the_fencing_failure_of_a_removed_node, setup, two_nodes(),
      snapshot.fence_node = 3, snapshot.fence_result = QD_FENCE_UNDEFINED,

@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # no_cluster_conf.sh: check that corosync.conf alone can configure the quorum disk, and that
-# "corosync-cfgtool -R" applies changes to a running cluster.
+# "corosync-cfgtool -R" applies changes to a running cluster. Also check wait_for_last, which is
+# the default only without cluster.conf.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
@@ -187,6 +188,37 @@ proxmox_node_with_the_guests_wins_a_partition() {
 	follower_wins "$a" 'it runs HA guests'
 }
 
+shuts_down() { qdiskd_stop "$1" && corosync_stop "$1" && node_power_cut "$1"; }
+node_is_last() { status_is "$1" '"\(.corosync.quorate) \(.corosync.members | tojson)"' "true [$1]"; }
+waits_for() { # NODE NAME
+	status_is "$1" '"\(.corosync.quorate) \(.vote.reason)"' "false outdated" &&
+		node_exec "$1" "$RIG_BUILD/qdisk-tool" status | grep -q "may be outdated, so it waits for $2; $2 last ran"
+}
+# confirms ANSWER: confirm on node 2 that node 1 is off, and answer the question about its data.
+confirms() { printf 'n1\n%s\n' "$1" | node_exec 2 timeout 30 "$RIG_BUILD/qdisk-tool" fence-ack --all > "$RIG_ST/fence-ack.out" 2>&1; }
+asks_before_it_discards() { ! confirms yes && grep -q 'newer data on n1' "$RIG_ST/fence-ack.out"; }
+
+outdated_node_waits_and_the_last_node_starts_alone() {
+	local start_s=$((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))
+	corosync_conf_only "label: rig;${timings/tko: 8/tko: 9}" 'exec_a: true'
+	shuts_down 2
+	await $start_s node_is_last 1
+	shuts_down 1
+	cluster_join 1
+	await $start_s node_is_last 1
+	shuts_down 1
+
+	cluster_join 2
+	await $start_s waits_for 2 n1
+	await 30 log_contains 2 "lose its newer data, verify that it is powered off and run 'qdisk-tool fence-ack --all'"
+	node_exec 2 "$RIG_BUILD/qdisk-tool" why > "$RIG_ST/why" || :
+	tr -s '\n ' ' ' < "$RIG_ST/why" | grep -q 'so it waits for n1'
+	await $start_s asks_before_it_discards
+	steadily 1 waits_for 2 n1
+	confirms discard
+	await $start_s node_is_last 2
+}
+
 # Each scenario leaves a state that the next one can begin with.
 scenario_reset() { rig_heal; }
 
@@ -208,4 +240,5 @@ scenario time_without_unit_in_a_reload_changes_nothing
 scenario timings_change_without_downtime
 scenario section_without_a_disk_changes_nothing
 scenario proxmox_node_with_the_guests_wins_a_partition
+scenario outdated_node_waits_and_the_last_node_starts_alone
 tap_done

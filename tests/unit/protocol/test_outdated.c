@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Tests the record of the last quorate membership, and the wait of a partition that may have outdated
+ * data (qdiskd/protocol/outdated.c). See qdisk-protocol(7), "Outdated nodes". */
+#include "protocol_scene.h"
+
+enum { N1 = 1, N2 = 2, N3 = 4 };
+enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any start */
+
+#define awaited() (m.s.outdated.awaited)
+
+static void records(uint32_t id, uint64_t generation, qd_mask members)
+{
+	peer(id)->ext.last_quorate = (struct qd_last_quorate){ generation, members };
+}
+
+static void assert_written(uint64_t generation, qd_mask members)
+{
+	is(written()->ext.last_quorate.generation, generation);
+	is(written()->ext.last_quorate.members, members);
+}
+
+/* Install a membership in which corosync is not quorate, whatever the vote. */
+static void inquorate_with(qd_mask members)
+{
+	set_membership(m.in.cs.ring.seq + 1, members);
+	m.in.cs.quorate = false;
+	m.votes_unanswered = m.stays_quorate = true;
+}
+
+/* Node 2 of three has booted, and is alone. */
+static void booted(void)
+{
+	cluster_of(2, 3);
+	m.s.params.wait_for_last = true;
+	inquorate_with(N2);
+}
+
+/* Node 1 ran last. */
+static void outdated(void)
+{
+	booted();
+	records(2, 4, N1 | N2 | N3);
+	records(1, 5, N1);
+	cycles(LONG);
+}
+
+static void assert_runs(void)
+{
+	cycles(LONG);
+	is(awaited(), 0);
+	assert_true(m.s.role == QD_STATE_RUN || m.s.role == QD_STATE_MASTER);
+}
+
+/* ---- The wait ---- */
+
+TEST(outdated_node_neither_votes_nor_bids_nor_fences, outdated)
+{
+	is(awaited(), N1);
+	is(m.s.role, QD_STATE_NONE);
+	is(m.s.vote.reason, QD_REASON_OUTDATED);
+	is(m.votes[1] + m.fences + m.evictions + m.logged[QD_LOGMSG_BID], 0);
+	is(qd_fence_check(&m.s, 1, /* poison_pill */ false), QD_FENCE_STATUS_NO_MASTER);
+	assert_true(qd_peer_awaited(&m.s, 1));
+}
+
+CASE(disk_without_a_record_causes_no_wait, booted, assert_runs())
+CASE(recorded_node_does_not_wait_for_the_other_recorded_nodes, booted, records(1, 5, N1 | N2),
+     assert_runs())
+CASE(wait_ends_when_a_recorded_node_joins, outdated, inquorate_with(N1 | N2), assert_runs())
+CASE(wait_ends_with_the_setting, outdated, m.s.params.wait_for_last = false, assert_runs())
+CASE(wait_ends_with_the_confirmation, outdated, event(QD_INPUT_ACCEPT_OUTDATED, 50), assert_runs())
+CASE(wait_continues_when_another_outdated_node_joins, outdated, peers_are(N3, QD_STATE_NONE),
+     inquorate_with(N2 | N3), cycles(LONG), is(awaited(), N1))
+CASE(wait_ends_when_a_node_joins_that_was_quorate, outdated, peers_are(N3, QD_STATE_RUN),
+     peer(3)->ext.flags |= QD_EXT_WAS_QUORATE, inquorate_with(N2 | N3), assert_runs())
+CASE(flag_from_before_a_reboot_does_not_end_the_wait, outdated,
+     peer(3)->ext.flags |= QD_EXT_WAS_QUORATE, inquorate_with(N2 | N3), cycles(LONG),
+     is(awaited(), N1))
+CASE(running_node_steps_down_when_a_newer_record_appears, booted, assert_runs(), records(1, 9, N1),
+     cycle(), is(m.s.role, QD_STATE_NONE))
+CASE(unreadable_slot_of_an_absent_node_may_hide_a_record, booted, records(2, 5, N2),
+     m.slot[2].result = QD_SLOT_CORRUPT, cycles(LONG), is(awaited(), N3))
+CASE(removal_of_the_recorded_nodes_leaves_all_nodes_to_wait_for, booted, records(1, 5, qd_bit(9)),
+     cycles(LONG), is(awaited(), N1 | N3))
+CASE(tie_counts_only_the_nodes_in_both_records, booted, records(2, 5, N1 | N2), records(1, 5, N1),
+     cycles(LONG), is(awaited(), N1))
+CASE(tie_without_a_common_node_leaves_all_nodes_to_wait_for, booted, records(2, 5, N2),
+     records(1, 5, N1), cycles(LONG), is(awaited(), N1 | N3))
+
+TEST(next_daemon_remembers_that_the_node_was_quorate, follower)
+{
+	const uint64_t memory = qd_memory(&m.s);
+
+	outdated();
+	qd_recall(&m.s, memory);
+	assert_runs();
+}
+
+/* ---- The record ---- */
+
+CASE(waiting_node_repeats_the_newest_record, outdated, assert_written(5, N1))
+CASE(quorate_membership_is_recorded_once_even_without_the_setting, follower, cycles(LONG),
+     assert_written(1, N1 | N2 | N3))
+CASE(new_quorate_membership_is_recorded_in_the_next_cycle, follower, alone_and_quorate(), cycle(),
+     assert_written(2, N2))
+CASE(node_does_not_add_itself_to_the_record_of_a_fellow_member, follower, records(1, 7, N1),
+     cycles(3), assert_written(7, N1))
+
+TEST(generation_does_not_advance_while_writes_fail, follower)
+{
+	m.stays_quorate = true;
+	for (unsigned i = 0; i < 3; i++) {
+		set_membership(m.in.cs.ring.seq + 1, i % 2 ? N1 | N2 : N2 | N3);
+		m.in.cs.quorate = true;
+		tick_and_read();
+		write_fails(10);
+		is(written()->ext.last_quorate.generation, 2);
+	}
+}
