@@ -262,6 +262,7 @@ define soak_sim
 	$(Q)$T/sim --seeds fresh --kind outage --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind interference --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind cache --jobs $$(nproc) --seconds $(SECONDS)
+	$(Q)$T/sim --seeds fresh --kind boot --jobs $$(nproc) --seconds $(SECONDS)
 endef
 
 # Check that memory use does not grow over a million failed reads and ten thousand reloads. This

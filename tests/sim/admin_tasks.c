@@ -23,6 +23,7 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
 	c->min_score = c->reboot = c->allow_kill = QD_UNSET;
 	c->fast_failover = conf->fast_failover;
+	c->wait_for_last = conf->wait_for_last;
 	c->fence_delay_ms = QD_UNSET;
 	c->tko_up = c->upgrade_wait = c->master_wait = QD_UNSET;
 	c->interval_ms = conf->slow ? 500 : QD_UNSET;
@@ -163,6 +164,7 @@ void sim_tasks_begin(struct sim_world *w)
 	if (w->setup.consensus_ms != qd_default_consensus_ms(w->setup.token_ms))
 		w->conf.consensus_ms = w->setup.consensus_ms;
 	w->conf.fast_failover = w->setup.fast_failover;
+	w->conf.wait_for_last = w->setup.wait_for_last;
 	w->conf.one_file = w->setup.kind == SIM_INTERFERENCE ? habit(w, &w->plan, 500)
 							     : w->setup.without_cluster_conf & 1;
 	w->conf.status_file = habit(w, &w->plan, 500);
@@ -341,7 +343,8 @@ static void heuristic(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
 	w->conf.heuristic = !w->conf.heuristic;
-	w->conf.fast_failover = !w->conf.fast_failover; /* the same reload changes both */
+	w->conf.fast_failover = !w->conf.fast_failover; /* the same reload changes these */
+	w->conf.wait_for_last = !w->conf.wait_for_last;
 	w->conf.outage_mode = w->setup.outage_mode && sim_rng_chance(&w->plan, 500);
 }
 

@@ -318,6 +318,7 @@ static void write_land(struct sim_world *w, struct sim_write *write)
 	}
 	if (write->late || (write->daemon_gen != n->daemon_gen && write->slot == n->id))
 		sim_check_late(w, write);
+	sim_last_quorate_write_landed(w, write);
 	sim_cache_write(w, write);
 	notices_land(w, write);
 	if (write->disk != n->disk) { /* the node has since moved to the other disk */

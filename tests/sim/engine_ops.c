@@ -85,6 +85,8 @@ static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 	struct sim_node *n = node_of(ctx);
 
 	sim_check_vote(n->world, n, ring, cast);
+	if (cast)
+		sim_check_not_outdated(n->world, n, "casts the vote with outdated data");
 	n->cs_thread.vote.seq = seq;
 	n->cs_thread.vote.ring = ring;
 	n->cs_thread.vote.cast = cast || n->world->setup.defects & SIM_DEFECT_VOTE;
@@ -145,6 +147,7 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
 			     !w->setup.fabric_fencing;
 
+	sim_check_not_outdated(w, n, "fences a node although its own data is outdated");
 	if (!incarnation && !qd_runs_without_disk(&n->d.engine.state) &&
 	    !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");

@@ -268,6 +268,7 @@ static void slot_overwritten(struct sim_world *w, struct sim_node *n)
 			trace_node(w, n, "a stranger writes an absurd block into its slot");
 		break;
 	}
+	sim_last_quorate_forget(w);
 	/* Most nodes have not read the last heartbeat. */
 	w->storage.completed[n->id] = w->storage.completed_before[n->id];
 }
@@ -278,6 +279,7 @@ static void slot_overwritten(struct sim_world *w, struct sim_node *n)
  * currently depend on the disk's vote. Excuse those peers, and those that keep relying on a flag for outage mode. qdisk-safety(7) documents this. */
 static void marks_are_lost(struct sim_world *w)
 {
+	sim_last_quorate_forget(w);
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_corosync *co = &w->node[i].co;
 

@@ -290,6 +290,18 @@ void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
 void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n); /* after each tick */
 
+/* check_outdated.c */
+/** Call this when the corosync of `n` has reported a view. */
+void sim_last_quorate_reported(struct sim_world *w, struct sim_node *n);
+/** Call this just before a write changes a slot. */
+void sim_last_quorate_write_landed(struct sim_world *w, const struct sim_write *write);
+/** Expect nothing of the disk's record until it has been written again, because it may be lost. */
+void sim_last_quorate_forget(struct sim_world *w);
+/** Follow the last quorate membership, and check last-node-starts. Call this after each cycle. */
+void sim_check_last_quorate(struct sim_world *w, struct sim_node *n);
+/** Check no-outdated-start when `n` casts the vote or fences. `what` describes the violation. */
+void sim_check_not_outdated(struct sim_world *w, const struct sim_node *n, const char *what);
+
 /* check_view_overlap.c */
 /** Check bounded-view-overlap for the view that `n` reports. Call this after each of its ticks. */
 void sim_check_view_overlap(struct sim_world *w, struct sim_node *n);

@@ -183,6 +183,7 @@ static void stats_add(struct sim_stats *sum, const struct sim_stats *one)
 	sum->self_fences += one->self_fences;
 	sum->killed_corosyncs += one->killed_corosyncs;
 	sum->outage_mode_entries += one->outage_mode_entries;
+	sum->outdated_cycles += one->outdated_cycles;
 	sum->memberships += one->memberships;
 	sum->fences += one->fences;
 	for (unsigned i = 0; i < SIM_F_COUNT; i++)

@@ -38,6 +38,7 @@ static void report_view(struct sim_world *w, struct sim_node *n, bool quorate)
 		co->reported_gen[i] = w->node[i].co_gen;
 	co->reported_seq = co->ring.seq;
 	co->reported_count++;
+	sim_last_quorate_reported(w, n);
 	w->check.dirty = true;
 	sim_cs_thread_changed(w, n);
 }
