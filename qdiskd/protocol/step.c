@@ -82,6 +82,10 @@ static void reconfig(struct qd_state *s, const struct qd_params *next)
 	s->up &= next->nodes;
 	s->elect.quorate_set &= next->nodes;
 	s->params = *next;
+
+	/* The guard was told the previous setting at the beginning of this step. */
+	if (!next->outage_mode)
+		qd_guard_allow_outage_mode(&s->guard, false);
 	enforced_timeouts_reconfigure(s);
 }
 

@@ -397,6 +397,18 @@ CASE(inquorate_node_refuses_a_request, trio_outage, is_alone(),
 
 CASE(watchdog_is_petted_while_only_the_disk_is_missing, NULL, loses_the_disk_alone(2),
      reset_record(), ticks_without_disk(1), alarm_at(50), is(m.pets, 2), is(m.s.finished, false))
+
+static void outage_mode_is_turned_off(void)
+{
+	struct qd_params p = m.s.params;
+
+	p.outage_mode = false;
+	m.in.params = &p;
+	event(QD_INPUT_RECONFIG, 50);
+}
+
+CASE(reload_ends_outage_mode_in_the_same_step, NULL, loses_the_disk_alone(2), reset_record(),
+     outage_mode_is_turned_off(), is(is_ready(), false), is(m.pets, 0))
 CASE(node_that_is_not_ready_self_fences_without_the_disk, pair,
      m.in.fencing.may_leave_running = true, ticks_without_disk(LONG),
      is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
