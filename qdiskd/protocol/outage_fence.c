@@ -64,14 +64,20 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 	}
 }
 
+/* Return true if an attempt is in progress, or its result rules out another one for now or for good. */
+static bool attempt_is_excluded(const struct qd_peer *m, uint64_t now_ms)
+{
+	return m->fence_op != QD_FENCE_OP_IDLE || peer_fabric_fenced(m) ||
+	       now_ms < m->fence_next_ms;
+}
+
 /* Advance the race against the peer of a pair. After a failed attempt, the race begins again. */
 static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_race *race = &s->outage.race;
 	const uint32_t id = rival(s, in->now_ms);
 
-	if (!id || qd_peer_being_fenced(peer_of(s, id)) ||
-	    in->now_ms < peer_of(s, id)->fence_next_ms) {
+	if (!id || attempt_is_excluded(peer_of(s, id), in->now_ms)) {
 		*race = (struct qd_race){ 0 };
 		return;
 	}

@@ -289,6 +289,21 @@ CASE(fabric_fencing_gives_no_vote_and_is_not_repeated, is_fencing, m.in.first_ha
      fencing_ends(2, m.fenced_incarnation, QD_FENCE_FABRIC), never_fences(),
      is(m.vote.vote.cast, false))
 
+/* End the first operation with a result after which there is no second one. */
+static void no_further_fencing_is_announced_after(enum qd_fence_result result)
+{
+	ticks_without_disk(1);
+	fencing_ends(2, m.fenced_incarnation, result);
+	reset_record();
+	never_fences();
+	is(m.logged[QD_LOGMSG_OUTAGE_RACE], 0);
+}
+
+CASE(race_ends_after_fabric_fencing, is_fencing,
+     no_further_fencing_is_announced_after(QD_FENCE_FABRIC))
+CASE(race_ends_if_there_is_no_fence_method, is_fencing,
+     no_further_fencing_is_announced_after(QD_FENCE_UNDEFINED))
+
 TEST(clean_exit_of_the_peer_gives_the_vote_without_fencing, pair_outage)
 {
 	m.in.cs.round_trip_sent_ms = m.tick_ms;
