@@ -14,6 +14,8 @@
 #define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define METADATA_TIMEOUT_MS 20000u
 
+#define POWER_PLUGINS "external/ec2 external/ipmi external/libvirt external/vcenter"
+
 /* Exit statuses of the fence agent API, and the shell's for a program that it cannot find. */
 enum { AGENT_SUCCESS = 0, AGENT_STATUS_OFF = 2, AGENT_NOT_FOUND = 127 };
 
@@ -81,8 +83,13 @@ bool fence_agent_uses_keys(struct fence_session *s, const char *agent)
 
 enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent, const char *args)
 {
-	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+	const struct clusterconf_agent *metadata;
 	char value[CLUSTERCONF_WORD_LEN];
+
+	/* Linux-HA plugins cannot be asked what they do, but these are known to control the power. */
+	if (qd_text_is_one_of(agent, strlen(agent), POWER_PLUGINS))
+		return FENCE_EFFECT_POWER;
+	metadata = fence_agent_metadata(s, agent);
 
 	/* These agents claim to reboot, but their success says nothing about the node. */
 	if (strncmp(base_name(agent), "fence_heuristics_", strlen("fence_heuristics_")) == 0 ||

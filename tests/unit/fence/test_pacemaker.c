@@ -196,6 +196,10 @@ CASE(pacemaker_success_is_fabric_fencing_if_a_storage_device_exists, setup,
 CASE(success_of_an_unknown_device_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(3),
      ends(QD_FENCE_FABRIC))
+CASE(success_of_a_linux_ha_power_plugin_is_power_fencing, setup,
+     cib_write("", DEVICE("f", "external/ipmi", "")), begin(3), ends(QD_FENCE_SUCCESS))
+CASE(success_of_another_linux_ha_plugin_is_not_power_fencing, setup,
+     cib_write("", DEVICE("f", "external/ssh", "")), begin(3), ends(QD_FENCE_FABRIC))
 CASE(success_with_an_untrusted_agent_does_not_count, setup, file("n2:fence_test", 0644, ""),
      begin(3), ends(QD_FENCE_FAILED), has(notes, "Pacemaker's success does not count"))
 
