@@ -322,6 +322,15 @@ enum fence_outcome fence_probe_network(struct fence_session *s);
  * priority-fencing-delay favors it. */
 enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 
+/* ---- power.c ---- */
+
+/** Return true if the agent turns a node off without the help of that node or of shared storage. */
+bool fence_agent_powers_off(struct fence_session *s, const char *agent);
+
+/** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
+ * has none that may leave a node running. The agents are run to read their metadata. */
+bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes);
+
 /* ---- output.c, redact.c ---- */
 
 /** Join the last lines of a command's output into one, without control characters, Python warnings

@@ -142,23 +142,12 @@ static bool agent_needs_unfencing(const char *agent)
 	return fence_agent_effect(session_get(), agent, "") == FENCE_EFFECT_STORAGE;
 }
 
-static bool agent_powers_off(const char *agent)
-{
-	/* These depend on shared storage or on the cooperation of the node. */
-	static const char indirect[] = "fence_qdisk fence_sbd fence_kdump fence_watchdog";
-
-	/* Other types in a CIB are Linux-HA plugins, which cannot be asked what they do. */
-	return strncmp(agent, "fence_", strlen("fence_")) == 0 &&
-	       !qd_text_is_one_of(agent, strlen(agent), indirect) &&
-	       fence_agent_effect(session_get(), agent, "") == FENCE_EFFECT_POWER;
-}
-
 int helper_agent_kind(char **args)
 {
 	if (agent_needs_unfencing(args[0]))
 		puts("unfencing");
 	else
-		puts(agent_powers_off(args[0]) ? "power" : "other");
+		puts(fence_agent_powers_off(session_get(), args[0]) ? "power" : "other");
 	return 0;
 }
 
@@ -199,46 +188,22 @@ int helper_primitive(char **args)
 
 /* ---- Power fencing ---- */
 
-static bool has_power_fencing(const struct cib *cib, const struct cib_node *node)
-{
-	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (cib_device_is_used(cib, d, node) && !d->isolates && agent_powers_off(d->agent))
-			return true;
-	}
-	return false;
-}
-
-/* Return true if a node cannot be running after Pacemaker has fenced it, whichever device did that. */
-static bool has_only_power_fencing(const struct cib *cib)
-{
-	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		const enum fence_effect effect = fence_agent_effect(session_get(), d->agent, "");
-
-		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
-			return false;
-	}
-	return !cib_fencing_may_leave_running(cib);
-}
-
 int helper_power_fencing(char **args)
 {
 	static struct cib cib; /* large */
 	char error[256] = "";
+	qd_mask nodes = 0;
 
 	if (cib_read(args[0], &cib, error, sizeof(error)) != 0)
 		helper_fail("%s", error);
-	if (cib.fencing_disabled)
-		helper_fail("Pacemaker's fencing is disabled");
-	if (!has_only_power_fencing(&cib))
-		helper_fail("Pacemaker's fencing may leave a node running");
 	for (char **id = args + 1; *id; id++) {
-		const struct cib_node *node =
-			cib_node_find(&cib, (uint32_t)strtoul(*id, NULL, 10), "");
+		const unsigned long number = strtoul(*id, NULL, 10);
 
-		if (!node)
-			helper_fail("Pacemaker does not know node %s", *id);
-		if (!has_power_fencing(&cib, node))
-			helper_fail("no fence device powers %s off", node->name);
+		if (number < 1 || number > QD_NODE_MAX)
+			helper_fail("%s is not a node ID from 1 to %u", *id, QD_NODE_MAX);
+		nodes |= qd_bit((uint32_t)number);
 	}
+	if (!fence_pacemaker_powers_off(session_get(), &cib, nodes))
+		helper_fail("Pacemaker's fencing may leave a node running");
 	return 0;
 }

@@ -15,6 +15,7 @@
 #include "config/config.h"
 #include "disk/kind.h"
 #include "disk/identity.h"
+#include "fence/session.h"
 #include "system/file.h"
 #include "system/command_output.h"
 #include "system/libexec.h"
@@ -192,21 +193,37 @@ static void cib_delays_check(const struct cib *cib, bool races, struct check_rep
 			"priority-fencing-delay is set, so Pacemaker may wait for a node that is already off");
 }
 
-/* Explain what no-quorum-policy means for a brief loss of quorum, which a quorum disk can cause. */
-static void policy_check(const struct cib *cib, bool outage_mode, struct check_report *report)
+static void message_ignore(void *arg, enum fence_msg kind, const char *text)
 {
-	static const char freeze[] =
-		"if every node has power fencing, set the cluster property no-quorum-policy=freeze";
+	(void)arg, (void)kind, (void)text;
+}
+
+/* Return true if "add-disk" would set no-quorum-policy=freeze for these nodes. */
+static bool freeze_is_safe(const struct cib *cib, qd_mask nodes)
+{
+	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
+	struct fence_session *s = fence_session_new(&task, NULL, message_ignore, NULL);
+	const bool safe = s && fence_pacemaker_powers_off(s, cib, nodes);
+
+	fence_session_free(s);
+	return safe;
+}
+
+/* Explain what no-quorum-policy means for a brief loss of quorum, which a quorum disk can cause. */
+static void policy_check(const struct cib *cib, const struct qd_params *p,
+			 struct check_report *report)
+{
+	static const char freeze[] = "set the cluster property no-quorum-policy=freeze";
 	static const char stop[] =
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
 	const bool fences = !cib->fencing_disabled && cib_has_fencing(cib, NULL);
-	const bool powers_off = fences && !cib_fencing_may_leave_running(cib);
+	const bool powers_off = freeze_is_safe(cib, p->nodes);
 
 	if (cib->policy == CIB_POLICY_IGNORE)
 		check_add_finding(
 			report, QD_SEV_ERROR, "quorum-ignored", powers_off ? freeze : stop,
 			"Pacemaker's no-quorum-policy is ignore, so a partition without quorum starts resources and fences");
-	else if (cib->policy == CIB_POLICY_FREEZE && powers_off)
+	else if (cib->policy == CIB_POLICY_FREEZE && fences && !cib_fencing_may_leave_running(cib))
 		check_add_finding(
 			report, QD_SEV_INFO, "quorum-policy", "",
 			"Pacemaker's no-quorum-policy is freeze, so a node without quorum keeps its services until it is fenced, and starts none");
@@ -214,7 +231,7 @@ static void policy_check(const struct cib *cib, bool outage_mode, struct check_r
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", stop,
 			"Pacemaker's no-quorum-policy is freeze, but fencing may leave a node running, so its services could run on two nodes");
-	else if (outage_mode && powers_off)
+	else if (p->outage_mode && powers_off)
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", freeze,
 			"outage mode is on and Pacemaker's no-quorum-policy is not freeze, so a node that must fence its peer before it regains quorum interrupts its own services");
@@ -244,7 +261,7 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 		cib_delays_check(&cib, pair_races(inputs->params, &cib), report);
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
 	inputs->stonith_off = cib.fencing_disabled;
-	policy_check(&cib, inputs->params->outage_mode, report);
+	policy_check(&cib, inputs->params, report);
 	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);
 	return &cib;
 }

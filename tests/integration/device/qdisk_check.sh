@@ -30,6 +30,8 @@ agents_make() {
 	metadata passwd:0 ip:1 > "$tmp/needy.xml"
 	# Output on stderr must not be mistaken for metadata.
 	agent_make good "echo noise >&2; [ \"\$*\" = '-o metadata' ] && cat '$tmp/good.xml'"
+	sed 's|</res|<actions><action name="reboot"/><action name="status"/></actions>&|' "$tmp/good.xml" > "$tmp/power.xml"
+	agent_make power "cat '$tmp/power.xml'"
 	agent_make needy "cat '$tmp/needy.xml'"
 	metadata passwd:0 devices:0 | sed 's|</res|<actions><action name="on" on_target="1" automatic="1"/></actions>&|' > "$tmp/storage.xml"
 	agent_make storage "cat '$tmp/storage.xml'"
@@ -384,14 +386,14 @@ no_method() {
 cib_with() {
 	local pair
 	{
-		echo '<cib><configuration><nodes><node id="1" uname="n1"/></nodes><resources>'
+		echo '<cib><configuration><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources>'
 		echo "<primitive id='f1' class='stonith' type='$1'><instance_attributes id='a'>"
 		for pair in "${@:2}"; do echo "<nvpair id=\"a-${pair%%=*}\" name=\"${pair%%=*}\" value=\"${pair#*=}\"/>"; done
 		echo '</instance_attributes></primitive></resources></configuration></cib>'
 	} > "$tmp/cib"
 }
 delays() {
-	local delay device=(fence_good pcmk_host_list=n1)
+	local delay device=(fence_power)
 	conf "$dev" && label_lun || return 1
 	for delay in pcmk_delay_max=30s 'pcmk_delay_base=n1:0;n2:5' delay=5; do
 		cib_with "${device[@]}" "$delay" && finds 0 fence-delay no-watchdog quorum-policy || return 1
@@ -413,10 +415,11 @@ delay_is_needed() {
 	rm "$tmp/cib"
 	return $rc
 }
-# policy_is_rated SEVERITY POLICY AGENT: the finding about this no-quorum-policy has this severity.
+# policy_is_rated SEVERITY POLICY AGENT [PARAMETER...]: the finding about this no-quorum-policy has this
+# severity.
 policy_is_rated() {
 	local found
-	cib_with "$3"
+	cib_with "${@:3}"
 	sed -i "s|<nodes>|<crm_config><cluster_property_set id='o'><nvpair id='p' name='no-quorum-policy' value='$2'/></cluster_property_set></crm_config>&|" "$tmp/cib"
 	checked 0 --json -c "$tmp/conf" || return 1
 	found=$(jq -r '.findings[] | select(.name == "quorum-policy").severity' "$tmp/out")
@@ -424,14 +427,18 @@ policy_is_rated() {
 	[ "$found" = "$1" ] || because "$2 with $3 is rated '$found'"
 }
 policies() {
-	policy_is_rated info freeze fence_good && policy_is_rated warning stop fence_good && policy_is_rated warning suicide fence_good &&
-		policy_is_rated warning freeze fence_sbd && policy_is_rated '' stop fence_sbd
+	policy_is_rated info freeze fence_power && policy_is_rated warning stop fence_power && policy_is_rated warning suicide fence_power &&
+		policy_is_rated warning freeze fence_sbd && policy_is_rated '' stop fence_sbd || return 1
+
+	# Like add-disk, check wants freeze only if a device is known to power each node off.
+	policy_is_rated '' stop fence_good && policy_is_rated '' stop fence_storage && policy_is_rated '' stop fence_kdump &&
+		policy_is_rated '' stop fence_power pcmk_host_list=n1 && policy_is_rated warning stop external/ipmi
 }
 outage_mode_needs_freeze() {
 	conf "$dev" 'outage_mode="1"' || return 1
-	policy_is_rated warning stop fence_good && grep -q 'outage mode is on' "$tmp/out" &&
+	policy_is_rated warning stop fence_power && grep -q 'outage mode is on' "$tmp/out" &&
 		policy_is_rated '' stop fence_scsi &&
-		policy_is_rated info freeze fence_good && policy_is_rated '' stop fence_sbd &&
+		policy_is_rated info freeze fence_power && policy_is_rated '' stop fence_sbd &&
 		conf "$dev" && policy_is_rated '' stop fence_scsi
 }
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
@@ -458,7 +465,7 @@ check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
-check check_reports_circular_fencing_delegation circle configured 1 fence-circle no-watchdog quorum-policy
+check check_reports_circular_fencing_delegation circle configured 1 fence-circle no-watchdog
 check check_accepts_poison_pill_method_as_not_circular circle poison_pill 0 no-watchdog
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Decide whether Pacemaker's fencing always turns a node off. The setup commands then choose
+ * no-quorum-policy=freeze and outage mode, and "qdisk-tool check" recommends that policy. */
+#include "session.h"
+
+#include <string.h>
+
+bool fence_agent_powers_off(struct fence_session *s, const char *agent)
+{
+	/* These depend on shared storage or on the cooperation of the node. */
+	static const char indirect[] = "fence_qdisk fence_sbd fence_kdump fence_watchdog";
+
+	return !qd_text_is_one_of(agent, strlen(agent), indirect) &&
+	       fence_agent_effect(s, agent, "") == FENCE_EFFECT_POWER;
+}
+
+static bool has_power_fencing(struct fence_session *s, const struct cib *cib,
+			      const struct cib_node *node)
+{
+	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
+		if (cib_device_is_used(cib, d, node) && fence_agent_powers_off(s, d->agent))
+			return true;
+	}
+	return false;
+}
+
+/* Return true if a node cannot be running after Pacemaker has fenced it, whichever device did that. */
+static bool has_only_power_fencing(struct fence_session *s, const struct cib *cib)
+{
+	if (cib->fencing_disabled || cib_fencing_may_leave_running(cib))
+		return false;
+	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
+		const enum fence_effect effect = fence_agent_effect(s, d->agent, "");
+
+		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
+			return false;
+	}
+	return true;
+}
+
+bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes)
+{
+	if (!has_only_power_fencing(s, cib))
+		return false;
+	for_each_node (id, nodes) {
+		const struct cib_node *node = cib_node_find(cib, id, "");
+
+		if (!node || !has_power_fencing(s, cib, node))
+			return false;
+	}
+	return true;
+}
