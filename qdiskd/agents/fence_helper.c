@@ -21,6 +21,7 @@
 #include "system/host.h"
 #include "status/server.h"
 #include "system/clock.h"
+#include "system/host.h"
 #include "client/text.h"
 
 #define COROSYNC_TIMEOUT_MS 3000u
@@ -294,6 +295,10 @@ static int test_main(struct qd_config *config, const char *file, const char *nod
 
 	if (!file && (getenv("COROSYNC_CLUSTER_CONFIG_FILE") || access(CONFIG_FILE, F_OK) == 0))
 		file = config_file();
+	if (!file && !t.pacemaker && host_is_proxmox())
+		return tool_error(TOOL_CONFIG,
+				  "there is no fence device to test, and none is needed: "
+				  "the HA manager of Proxmox VE fences nodes by itself");
 	if (!file && !t.pacemaker)
 		return tool_error(
 			TOOL_CONFIG,

@@ -216,7 +216,7 @@ static void check_common_mistakes(struct checker *j)
 {
 	const struct check_inputs *f = j->f;
 	const struct qd_config *c = f->config;
-	const bool sbd = f->corosync->sbd_watchdog_ms,
+	const bool sbd = f->corosync->sbd_watchdog_ms, proxmox = f->corosync->proxmox,
 		   automatic = c->fence == QD_FENCE_AUTO && !has_methods(c);
 	const struct {
 		bool made;
@@ -235,7 +235,7 @@ static void check_common_mistakes(struct checker *j)
 		  IN_SETTINGS(c, "leave the watchdog to sbd: remove watchdog"),
 		  "both sbd and qdiskd are configured to use a watchdog on this "
 		  "node, but a watchdog device cannot be shared" },
-		{ !c->watchdog[0] && !sbd, QD_SEV_INFO, "no-watchdog",
+		{ !c->watchdog[0] && !sbd && !proxmox, QD_SEV_INFO, "no-watchdog",
 		  IN_SETTINGS(c, "if the node has an unused watchdog, set watchdog to its path"),
 		  "no watchdog is configured, so a node whose qdiskd is killed or "
 		  "stalls cannot reset itself and depends on fencing by another node" },
@@ -255,7 +255,8 @@ static void check_common_mistakes(struct checker *j)
 		  "stonith-enabled=true",
 		  "Pacemaker's stonith-enabled is false, so it may start resources "
 		  "that are still running on an unreachable node" },
-		{ c->corosync_conf_only && fences_by_methods(f), QD_SEV_WARNING, "no-fencing",
+		{ c->corosync_conf_only && !proxmox && fences_by_methods(f), QD_SEV_WARNING,
+		  "no-fencing",
 		  "start Pacemaker and configure a fence device for each node; see "
 		  "qdisk-setup(7)",
 		  "no Pacemaker configuration was found on this node, so qdiskd has "

@@ -282,6 +282,7 @@ static int read_once(struct cmap_reader *r)
 			      key_exists(r, "quorum.device.qdisk.device");
 	r->config->sbd_watchdog_ms = sbd_ms ? sbd_ms : cs_sbd_read();
 	r->config->virtual_machine = host_is_virtual();
+	r->config->proxmox = host_is_proxmox();
 	return rc;
 }
 

@@ -167,8 +167,9 @@ int self_fence_prepare(struct daemon *d)
 	if (d->self_fence.machine && d->self_fence.sysrq_fd < 0 && !d->params.watchdog)
 		log_line(LOG_WARNING,
 			 "cannot open %s, so a hung disk could prevent this node from "
-			 "self-fencing; configure watchdog=\"/dev/watchdog\"",
-			 SYSRQ);
+			 "self-fencing%s",
+			 SYSRQ,
+			 d->cs_config.proxmox ? "" : "; configure watchdog=\"/dev/watchdog\"");
 	return rc;
 }
 

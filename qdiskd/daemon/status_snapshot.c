@@ -322,6 +322,7 @@ static void restart_fill(struct daemon *d)
 	s->restart_required = !waits && s->restart[0];
 	s->restart_risk = reload_restart_risk(d);
 	s->restart_awaits = pending_awaited(d);
+	s->proxmox = d->cs_config.proxmox;
 	s->two_node = d->cs_config.two_node && strcmp(d->cs_config.model, "qdisk") == 0;
 	if (strcmp(s->reject_reason, d->reload.reject_reason) != 0)
 		(void)snprintf(s->reject_reason, sizeof(s->reject_reason), "%s",

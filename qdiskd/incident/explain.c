@@ -7,6 +7,7 @@
 #include "node_state.h"
 #include "qd_protocol.h"
 #include "client/text.h"
+#include "system/host.h"
 
 #define MARGIN_MS   2000u
 #define SPANS_SHOWN 12u
@@ -135,8 +136,9 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		ADD("The first record about %s is from %s: \"%s\".", name, TIME(e->at_ms),
 		    e->data.text);
 	}
-	ADD(" Read the journal of %s (`journalctl -b -1 -e` if it has rebooted) and Pacemaker's fencing history (`stonith_admin --history '*'`).",
-	    name);
+	ADD(" Read the journal of %s (`journalctl -b -1 -e` if it has rebooted) and %s.", name,
+	    host_is_proxmox() ? "the log of the HA manager (`journalctl -u pve-ha-crm`)"
+			      : "Pacemaker's fencing history (`stonith_admin --history '*'`)");
 }
 
 static void explain_blackout(const struct incident *i, const struct cause *c, char *text)

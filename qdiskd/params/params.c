@@ -631,7 +631,12 @@ static void resolve_policy(struct resolver *l)
 	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
-	if (!p->fencing)
+	if (l->cs_config->proxmox && p->fencing)
+		finding_attribute_warning(
+			l, "fence",
+			"Proxmox VE fences nodes by itself, and qdiskd has no fence device "
+			"there; run 'qdisk-tool set fence=none'");
+	if (!l->cs_config->proxmox && !p->fencing)
 		finding_attribute_warning(
 			l, "fence",
 			"qdiskd does not fence failed nodes, so shared data is not "

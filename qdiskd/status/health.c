@@ -541,8 +541,10 @@ static void find_disabled_device(struct problem_search *f)
 	if (f->s->corosync.connected && f->s->corosync.device_disabled)
 		add_problem(
 			f, quorate(f->s) ? WARNING : CRITICAL,
-			"run 'qdisk-tool check', fix corosync.conf on all nodes, then run "
-			"'corosync-cfgtool -R'",
+			f->s->proxmox
+				? "run 'qdisk-tool check', fix /etc/pve/corosync.conf, and increase its config_version"
+				: "run 'qdisk-tool check', fix corosync.conf on all nodes, then run "
+				  "'corosync-cfgtool -R'",
 			"corosync has disabled the quorum device: the disk's vote is not counted, and "
 			"corosync may not start again with this corosync.conf");
 }
@@ -551,11 +553,14 @@ static void find_disabled_device(struct problem_search *f)
 static void find_two_node(struct problem_search *f)
 {
 	if (f->s->two_node)
-		add_problem(f, WARNING,
-			    "run 'sed -i /two_node:/d /etc/corosync/corosync.conf' on every node, "
-			    "then 'corosync-cfgtool -R' on one",
-			    "corosync will refuse to start again, because corosync.conf has both "
-			    "two_node and a quorum device");
+		add_problem(
+			f, WARNING,
+			f->s->proxmox
+				? "remove two_node from /etc/pve/corosync.conf, and increase its config_version"
+				: "run 'sed -i /two_node:/d /etc/corosync/corosync.conf' on every node, "
+				  "then 'corosync-cfgtool -R' on one",
+			"corosync will refuse to start again, because corosync.conf has both "
+			"two_node and a quorum device");
 }
 
 /* Return true if the first attempt to fence a node is in progress and has not taken too long

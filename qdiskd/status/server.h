@@ -197,6 +197,7 @@ struct status_snapshot {
 	char reject_reason
 		[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
 	bool two_node; /* corosync has reloaded quorum.two_node, with which it would not start */
+	bool proxmox;  /* this is a node of Proxmox VE, which distributes corosync.conf itself */
 	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
 	char differs[QD_FINDING_LEN];	      /* settings that differ on other nodes; "" if none */
 	char restart[80];	/* the changed setting for which a restart is pending; "" if none */

@@ -81,6 +81,7 @@ static int read_config(struct check_context *g, const char *file)
 		memset(&g->corosync, 0, sizeof(g->corosync));
 		g->corosync.sbd_watchdog_ms = cs_sbd_read();
 		g->corosync.virtual_machine = host_is_virtual();
+		g->corosync.proxmox = host_is_proxmox();
 	}
 	rc = config_load(file ? file : CONFIG_COROSYNC, &g->config, error, sizeof(error));
 	if (rc == 0)

@@ -278,6 +278,23 @@ CASE(check_accepts_the_defaults_without_cluster_conf_if_they_are_explicit, NULL,
      config.reboot = config.allow_kill = 0, check_configuration(&inputs, &report),
      is(report.count, 0))
 
+/* Its HA manager fences, and owns the watchdog. */
+TEST(check_advises_neither_fencing_nor_a_watchdog_on_proxmox)
+{
+	good();
+	corosync.proxmox = true;
+	config.watchdog[0] = '\0';
+	config.fence = QD_FENCE_OFF;
+	(void)qd_params_resolve(&config, &corosync, &params, &param_findings);
+	check_configuration(&inputs, &report);
+	assert_int_equal(report.count, 0);
+	config.fence = QD_FENCE_AUTO;
+	(void)qd_params_resolve(&config, &corosync, &params, &param_findings);
+	config.corosync_conf_only = true;
+	config.node_count = 0;
+	assert_only("parameters", QD_SEV_WARNING, "qdisk-tool set fence=none");
+}
+
 /* Findings that do not fit in the report must still be counted, and must not overflow it. */
 TEST(check_counts_findings_that_do_not_fit_in_the_report)
 {
