@@ -180,6 +180,7 @@ machine_boots() {
 	[ -e "$d/no-lun" ] || cp -a "$4" "$root/dev/"
 	ln -s "${4##*/}" "$root/dev/quorum"
 	[ ! -d "$2/dev" ] || cp -a "$2/dev/." "$root/dev/"	# further disks
+	[ ! -d "$2/shared" ] || mount --mkdir --rbind "$2/shared" "$root/shared"	# files that all machines share
 	mkdir "$root/dev/shm" "$root/dev/pts"
 	mount -t tmpfs -o mode=1777 shm "$root/dev/shm"
 	mount -t devpts -o newinstance,ptmxmode=666,mode=620,gid=5 devpts "$root/dev/pts"

@@ -134,15 +134,8 @@ add_on_a_terminal_asks_once() {
 	vote_is_counted
 }
 
-add_prints_the_steps_for_proxmox_and_unmanaged_clusters() {
+add_prints_the_steps_for_an_unmanaged_cluster() {
 	manager_is none
-	node_exec 1 install -D /etc/corosync/corosync.conf /etc/pve/corosync.conf
-	succeeds add-disk /dev/qlun --show
-	node_exec 1 rm -r /etc/pve
-	output_has '^Changes to /etc/pve/corosync.conf'
-	output_has '^\+.*fence: none'
-	refute grep -E '^\+[[:space:]]*[a-z_]+: [^ ]+ ' "$RIG_ST/output"	# Proxmox VE reads one word
-	nothing_was_changed
 	leaves_steps add-disk /dev/qlun --yes
 	output_has 'on every node: systemctl enable --now qdiskd'
 	files_are_unchanged
@@ -338,9 +331,6 @@ remove_refuses_two_node_unless_fencing_decides_the_race() {
 	primitive dog stonith:fence_watchdog | cib_write stonith-watchdog-timeout=10
 	two_node_is_refused 'Pacemaker has no fence device'
 	primitive power stonith:fence_ipmilan | cib_write
-	node_exec 1 install -D /etc/corosync/corosync.conf /etc/pve/corosync.conf
-	two_node_is_refused 'Proxmox VE'
-	node_exec 1 rm -r /etc/pve
 	sed -i "/stonith-enabled/s/true/Off/" "$RIG_ST/cib.xml"
 	two_node_is_refused "Pacemaker's fencing is disabled"
 	primitive power stonith:fence_ipmilan | cib_write
@@ -527,6 +517,54 @@ qdiskd_refuses_to_start_with_wait_for_all() {
 	log_contains 1 'quorum.wait_for_all'
 }
 
+# Turn the pair into nodes of Proxmox VE. They have one corosync.conf, and so one log file.
+proxmox_starts() {
+	local n
+	mkdir "$RIG_ST/pve"
+	sed '/^libcman {/,/^}/d; s/^totem {/&\n\tconfig_version: 1/' "$RIG_ST/n1/corosync.conf" > "$RIG_ST/pve/corosync.conf"
+	printf '  "n%s": { "id": %s, "online": 1, "ip": "%s" }\n' 1 1 "$RIG_NET.1" 2 2 "$RIG_NET.2" > "$RIG_ST/pve/.members"
+	for n in 1 2; do
+		node_exec $n ln -sf /bin/true /usr/sbin/qdisk-pcs
+		node_exec $n install -m 755 "$RIG_DIR/systemctl_stand_in" /usr/bin/systemctl
+		node_exec $n install -m 755 "$RIG_DIR/ssh_stand_in" /usr/bin/ssh
+		node_exec $n env PATH="$RIG_BUILD:$PATH" setsid -f socat -t 100 TCP-LISTEN:22,fork 'EXEC:ssh --serve' > /dev/null 2>&1
+		node_exec $n setsid -f "$RIG_DIR/pmxcfs_stand_in" "$RIG_ST/pve" > "$RIG_ST/n$n/pmxcfs.log" 2>&1
+		await 20 node_exec $n cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf
+	done
+}
+both_have() { [ "$(grep -c -- "$1" "$RIG_ST"/n[12]/corosync.conf | grep -c ':1$')" = 2 ]; }
+lock_release_is_requested() { [ "$(stat -c %Y "$1")" = 0 ]; }
+
+# tests/system/machines/proxmox.sh has the other commands, with the real ssh and systemd.
+proxmox_gets_the_disk_rolls_back_and_removes_it() {
+	local lock=$RIG_ST/pve/priv/lock/file-corosync_conf
+	pair_starts
+	rm -f "$RIG_ST/cib.xml"
+	proxmox_starts
+	node_exec 2 touch /run/qdiskd.masked
+	fails add-disk /dev/qlun --yes
+	output_has 'previous configuration is active again'
+	both_have 'config_version: 3'
+	await 5 pair_has_no_device
+	node_exec 2 rm /run/qdiskd.masked
+	mkdir "$lock"
+	tool_start add-disk /dev/qlun --yes
+	await 60 lock_release_is_requested "$lock"
+	both_have 'config_version: 3'
+	rmdir "$lock"
+	tool_ends 0
+	vote_is_counted
+	both_have 'fence: none'
+	[ "$(node_exec 2 cat /run/status-socket)" = restart ]
+	refute grep -iE 'watchdog|enable fencing' "$RIG_ST/output" "$RIG_ST"/n[12]/qdiskd.out
+	fails set 'exec_router=ping -c1 router' --yes
+	output_has 'reads only one word'
+	primitive power stonith:fence_ipmilan | cib_write	# elsewhere, this would allow two_node
+	succeeds remove-disk --yes
+	output_has 'does not get two_node, because Proxmox VE'
+	pair_has_no_device Quorate
+}
+
 # This test checks order and outcome, not timing. It also disables the split-brain check, because
 # two_node allows both nodes to be quorate on their own.
 lateness_begin() { :; }
@@ -539,7 +577,7 @@ qdiskd_without_cluster_conf
 scenario add_refuses_option_that_needs_a_restart
 scenario add_refuses_file_that_corosync_would_not_start_with
 scenario add_changes_nothing_without_consent
-scenario add_prints_the_steps_for_proxmox_and_unmanaged_clusters
+scenario add_prints_the_steps_for_an_unmanaged_cluster
 scenario add_on_a_terminal_asks_once
 scenario add_rolls_back_when_a_command_fails
 scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
@@ -566,4 +604,5 @@ scenario set_fails_if_a_node_does_not_get_the_file
 scenario remove_with_pcs_takes_back_two_node_without_fencing
 scenario pair_without_two_node_does_not_get_it_from_remove
 scenario qdiskd_refuses_to_start_with_wait_for_all
+scenario proxmox_gets_the_disk_rolls_back_and_removes_it
 tap_done
