@@ -261,9 +261,7 @@ static bool path_timeout_expired(const struct qd_state *s, uint32_t id)
 	       !qd_has(s->split_disk_peers, id);
 }
 
-/* Return true if the peer is a member here, but has recorded a newer membership without this node.
- * The local corosync has then not caught up with a partition yet. */
-static bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id)
+bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_status_ext *ext = &peer_of(s, id)->block.ext;
 

@@ -452,6 +452,12 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 /* ---- qdiskd/protocol/failure_detector.c ---- */
 
 /**
+ * Return true if the peer is a member here, but has recorded a newer membership without this node. The
+ * local corosync has then not caught up with a partition yet.
+ */
+bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id);
+
+/**
  * Record the signs of life that corosync provides for its members.
  *
  * @param forming true if a membership was forming at any time since the previous step

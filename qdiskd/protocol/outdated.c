@@ -12,6 +12,19 @@
  * qdisk-protocol(7), "Outdated nodes". */
 #include "internal.h"
 
+/* Return the members, without those that have since been seen in a newer membership elsewhere. Corosync
+ * needs several seconds to notice that they have left. */
+static qd_mask present_members(const struct qd_state *s)
+{
+	qd_mask members = s->cs.members;
+
+	for_each_node (id, s->cs.members & peers(s)) {
+		if (peer_of(s, id)->heartbeat_seen && has_left_for_newer_membership(s, id))
+			members &= ~qd_bit(id);
+	}
+	return members;
+}
+
 /* ---- The record ---- */
 
 /* Merge `other` into `newest`. Two nodes may write different records of one generation at the same
@@ -27,13 +40,14 @@ static void record_merge(struct qd_last_quorate *newest, struct qd_last_quorate 
 /* Return the members that this node's block must record, if the newest record has `recorded`.
  *
  * Corosync may still report a view as quorate after some of its members have gone on without this
- * node. Only a recorded node may therefore add others to a recorded one. A quorate view without any
- * recorded node cannot be such a view, because two disjoint views are never both quorate. */
+ * node, and their blocks need not show that. Only a recorded node may therefore add others to a
+ * recorded one. A quorate view without any recorded node cannot be such a view, because two
+ * disjoint views are never both quorate. */
 static qd_mask members_to_record(const struct qd_state *s, qd_mask recorded)
 {
 	const struct qd_corosync *cs = &s->cs;
 
-	if (!cs_usable(cs) || !cs->quorate || cs->syncing || cs->view != cs->members)
+	if (!cs_usable(cs) || !cs->quorate || cs->syncing || cs->view != present_members(s))
 		return recorded;
 	if (qd_has(recorded, s->params.node_id) || !(recorded & cs->view))
 		return cs->view;
@@ -83,9 +97,9 @@ static bool partition_is_exempt(const struct qd_state *s)
 /* Return the nodes outside this partition that may have newer data than all of its members. */
 static qd_mask newer_nodes(const struct qd_state *s)
 {
-	const qd_mask absent = peers(s) & ~s->cs.members;
+	const qd_mask present = present_members(s), absent = peers(s) & ~present;
 	const qd_mask recorded = s->outdated.newest.members & s->params.nodes;
-	qd_mask nodes = recorded & s->cs.members ? 0 : recorded & absent;
+	qd_mask nodes = recorded & present ? 0 : recorded & absent;
 
 	/* The records conflict, or their nodes have been removed, so any node may be the newest. */
 	if (s->outdated.newest.generation && !recorded)

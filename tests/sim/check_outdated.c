@@ -81,9 +81,11 @@ static void check_wait(struct sim_world *w, const struct sim_node *n)
 	w->stats.outdated_cycles++;
 	if (!s->params.wait_for_last)
 		sim_fail(w, "last-node-starts", n->id, "waits although wait_for_last is off");
-	if (last->rounds >= ROUNDS_TO_AGREE && (last->members & s->cs.members))
-		sim_fail(w, "last-node-starts", n->id,
-			 "waits although its partition has a node that ran last");
+	for_each_node (id, last->rounds >= ROUNDS_TO_AGREE ? last->members & s->cs.members : 0) {
+		if (qd_ring_id_equal(sim_by_id(w, id)->co.ring, s->cs.ring))
+			sim_fail(w, "last-node-starts", n->id,
+				 "waits although its partition has a node that ran last");
+	}
 }
 
 void sim_check_last_quorate(struct sim_world *w, struct sim_node *n)

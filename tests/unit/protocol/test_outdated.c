@@ -76,6 +76,9 @@ CASE(wait_ends_when_a_node_joins_that_was_quorate, outdated, peers_are(N3, QD_ST
 CASE(flag_from_before_a_reboot_does_not_end_the_wait, outdated,
      peer(3)->ext.flags |= QD_EXT_WAS_QUORATE, inquorate_with(N2 | N3), cycles(LONG),
      is(awaited(), N1))
+CASE(recorded_member_that_has_left_for_a_newer_membership_does_not_end_the_wait, outdated,
+     peers_are(N1, QD_STATE_RUN), inquorate_with(N1 | N2), peer_ring(1, 99, N1), cycles(3),
+     is(awaited(), N1))
 CASE(running_node_steps_down_when_a_newer_record_appears, booted, assert_runs(), records(1, 9, N1),
      cycle(), is(m.s.role, QD_STATE_NONE))
 CASE(unreadable_slot_of_an_absent_node_may_hide_a_record, booted, records(2, 5, N2),
@@ -105,6 +108,9 @@ CASE(new_quorate_membership_is_recorded_in_the_next_cycle, follower, alone_and_q
      assert_written(2, N2))
 CASE(node_does_not_add_itself_to_the_record_of_a_fellow_member, follower, records(1, 7, N1),
      cycles(3), assert_written(7, N1))
+CASE(view_whose_member_has_left_for_a_newer_membership_is_not_recorded, follower,
+     records(1, 7, N1 | qd_bit(4)), peer_ring(1, 99, N1 | qd_bit(4)), m.stays_quorate = true,
+     cycle(), assert_written(7, N1 | qd_bit(4)))
 
 TEST(generation_does_not_advance_while_writes_fail, follower)
 {
