@@ -16,7 +16,7 @@ bool qd_notice_encode(const struct qd_eviction_notice *notice, void *slot)
 	struct qd_disk_notice d = { .victim = (uint8_t)notice->victim,
 				    .evictor = (uint8_t)notice->evictor,
 				    .fenced = notice->fenced,
-				    .reported_off = notice->reported_off };
+				    .reported_fenced = notice->reported_fenced };
 	uint8_t *at;
 
 	assert(qd_bit(notice->victim) != 0);
@@ -45,7 +45,7 @@ struct qd_eviction_notice qd_notice_decode(const void *slot, uint32_t victim)
 	memcpy(&notice.incarnation, d.incarnation, sizeof(d.incarnation));
 	notice.wall_s = qd_get_be64(d.wall_s);
 	notice.fenced = d.fenced == 1;
-	notice.reported_off = d.reported_off == 1;
+	notice.reported_fenced = d.reported_fenced == 1;
 	notice.fenced_seq = qd_get_be64(d.fenced_seq);
 	return notice;
 }
@@ -63,7 +63,7 @@ static void notice_apply(struct qd_eviction_notice notice, struct qd_slot *slot)
 	}
 	if (!slot->eviction.victim || notice.fenced)
 		slot->eviction = notice;
-	slot->eviction.reported_off |= notice.reported_off;
+	slot->eviction.reported_fenced |= notice.reported_fenced;
 }
 
 /* A corrupt slot shows no incarnation, so attach the most recent notice, whichever it names. */

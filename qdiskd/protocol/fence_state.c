@@ -124,6 +124,7 @@ void fence_state_restart(struct qd_peer *m, const struct qd_block *b)
 	m->fence_next_ms = 0;
 	fence_request_drop(m);
 	m->evict_next_tick = false;
+	m->notice_reports_fencing = false;
 	m->survived_fencing &= !(b->ext.flags & QD_EXT_BOOTED);
 
 	/* If the peer survived fencing and has not booted since, its services may now run twice, so

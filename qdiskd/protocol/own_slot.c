@@ -30,12 +30,13 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slo
 /* Obey an eviction. No rule relies on the victim's reset, except for poison-pill fencing, which
  * needs a watchdog. A node that has not been configured to reset itself therefore only starts over.
  *
- * The exception is a node that has been reported as off. The cluster has meant to stop that node,
- * may be running its services elsewhere, and evicts each of its incarnations until it has booted. */
+ * The exception is a node that has been reported as fenced, because its services may be running
+ * elsewhere too. After storage fencing, rejoining would get it unfenced with those services. After a
+ * false success of power fencing, the master evicts each of its incarnations until it has booted. */
 static enum own eviction_obey(struct qd_state *s, const struct qd_slot *slot,
 			      struct qd_actions *out)
 {
-	if (!s->params.rejoins || slot->eviction.reported_off) {
+	if (!s->params.rejoins || slot->eviction.reported_fenced) {
 		self_fence(s, out, QD_SELF_FENCE_EVICTED);
 		return OWN_TERMINATE;
 	}

@@ -148,6 +148,7 @@ static void peer_apply_notice(struct qd_state *s, uint32_t id,
 	if (fenced && fenced_since_corosync_start(s, m, previous_read_ms))
 		peer_record_off(s, id);
 	eviction_record_notice(m, fenced);
+	m->notice_reports_fencing |= notice->reported_fenced;
 }
 
 /* Process a valid block that the peer wrote itself. */

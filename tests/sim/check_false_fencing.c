@@ -258,8 +258,8 @@ void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_
 		sim_fail(w, "no-false-fencing", id, "is said to write to another quorum disk");
 }
 
-/* Return true if the node's configuration asks for a reset for this reason, or if the cluster has
- * tried to power the node off. This does not use params.rejoins, which is under test. */
+/* Return true if the node's configuration asks for a reset for this reason, or if a fence agent has
+ * reported success for the running node. This does not use params.rejoins, which is under test. */
 static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence reason)
 {
 	const bool always = !n->file.corosync_conf_only || n->d.params.watchdog;
@@ -268,7 +268,7 @@ static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence rea
 	case QD_SELF_FENCE_SCORE:
 		return n->d.params.reboot;
 	case QD_SELF_FENCE_EVICTED:
-		return always || n->undead;
+		return always || n->undead || n->fabric_fenced;
 	case QD_SELF_FENCE_HEARTBEAT:
 		return n->d.params.self_fence_on_timeout;
 	case QD_SELF_FENCE_QUORATE:

@@ -193,6 +193,8 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 		v->undead = true;
 		v->false_success_at = w->now;
 	}
+	if (f->result == QD_FENCE_FABRIC && v && v->on)
+		v->fabric_fenced = true;
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result,
 			 !w->setup.second_hand_per_mille ||
 				 !sim_rng_chance(&w->rng, w->setup.second_hand_per_mille));

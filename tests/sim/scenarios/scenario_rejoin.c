@@ -145,6 +145,26 @@ SCENARIO(node_that_would_rejoin_resets_itself_after_a_false_success)
 	EXPECT(w->node[1].self_fenced, "the node keeps running");
 }
 
+/* Pacemaker would unfence a node that rejoins, although its services have been recovered. The node
+ * reads its eviction only after the master that fenced it has died, so node 2 must repeat the result. */
+SCENARIO(node_that_would_rejoin_resets_itself_after_storage_fencing)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	s.without_cluster_conf = UINT32_MAX;
+	s.fabric_fencing = true;
+	stage(w, s);
+	sim_daemon_pause(w, &w->node[2]);
+	AWAIT(w->node[2].fabric_fenced, 1000);
+	sim_stage_wait(w, 1000);
+	w->setup.fence_ok_per_mille = 0;
+	sim_power_off(w, &w->node[0], "dies");
+	memset(sim_disk_slot(w, 0, 1), 0, QD_SLOT_BYTES);
+	sim_daemon_resume(w, &w->node[2]);
+	sim_stage_wait(w, 1000);
+	EXPECT(w->node[2].self_fenced, "the node keeps running");
+}
+
 /* ---- Other configurations ---- */
 
 SCENARIO(evicted_node_resets_itself_with_cluster_conf_although_the_master_has_none)

@@ -74,7 +74,7 @@ paused_master_cannot_write_after_target_restart() {
 	[ "$(resets 1) $(resets 2)" = "$before" ]
 	paused_master_cannot_write_after_takeover
 
-	# qdiskd reads its eviction notice and resets the node.
+	# qdiskd reads in its eviction notice that the node has been fenced, and resets the node.
 	on "$loser" '(sleep 1; kill -CONT $(systemctl show -P MainPID qdiskd corosync)) > /dev/null 2>&1 &'
 	loser_rejoins
 }

@@ -72,21 +72,21 @@ CASE(later_heartbeat_voids_only_the_fencing, evicted, notice_put(1, 3, true),
      block_put(3, SEQ + 1, 0), assert_false(shown(3)->eviction.fenced),
      is(shown(3)->eviction.victim, 3))
 
-TEST(report_of_power_off_in_any_notice_outlasts_a_later_heartbeat, evicted)
+TEST(report_of_fencing_in_any_notice_outlasts_a_later_heartbeat, evicted)
 {
 	const struct qd_eviction_notice notice = { .victim = 3,
 						   .incarnation = 1003,
 						   .fenced = true,
 						   .fenced_seq = SEQ,
-						   .reported_off = true };
+						   .reported_fenced = true };
 
-	assert_false(shown(3)->eviction.reported_off);
+	assert_false(shown(3)->eviction.reported_fenced);
 	block_put(2, SEQ, qd_bit(3));
 	assert_true(qd_notice_encode(&notice, disk[1]));
 	assert_int_equal(disk[1][qd_notice_offset(3) + 7], 1);
 	block_put(3, SEQ + 1, 0);
 	assert_false(shown(3)->eviction.fenced);
-	assert_true(shown(3)->eviction.reported_off);
+	assert_true(shown(3)->eviction.reported_fenced);
 }
 
 TEST(notice_has_the_documented_layout, evicted)

@@ -90,7 +90,7 @@ void evict_as_fenced(uint32_t id, uint32_t writer)
 						.evictor = writer,
 						.incarnation = peer(id)->incarnation,
 						.fenced = true,
-						.reported_off = true,
+						.reported_fenced = true,
 						.fenced_seq = qd_block_heartbeat_seq(peer(id)) });
 }
 

@@ -145,7 +145,7 @@ CASE(evicted_node_withdraws_its_vote_and_rejoins, rejoining_follower, evict(2, 1
 CASE(node_rejoins_after_cman_eviction, rejoining_follower, peer_is_cman(1), cycles(3),
      evict_by_overwriting(2, 1), cycle(), is(m.cast, 0), cycles(3), is(m.self_fence, -1),
      is(m.logged[QD_LOGMSG_REJOINING], 1), is(written()->state, QD_STATE_INIT))
-CASE(node_that_was_reported_as_off_self_fences_instead_of_rejoining, rejoining_follower,
+CASE(node_that_was_reported_as_fenced_self_fences_instead_of_rejoining, rejoining_follower,
      evict_as_fenced(2, 1), cycle(), is(m.self_fence, QD_SELF_FENCE_EVICTED))
 
 /* ---- Foreign and stale blocks ---- */
