@@ -165,8 +165,9 @@ void sim_tasks_begin(struct sim_world *w)
 		w->conf.consensus_ms = w->setup.consensus_ms;
 	w->conf.fast_failover = w->setup.fast_failover;
 	w->conf.wait_for_last = w->setup.wait_for_last;
-	w->conf.one_file = w->setup.kind == SIM_INTERFERENCE ? habit(w, &w->plan, 500)
-							     : w->setup.without_cluster_conf & 1;
+	w->conf.one_file = habit(w, &w->plan, 500);
+	if (w->setup.kind == SIM_TASKS || w->setup.kind == SIM_OUTAGE)
+		w->conf.one_file = w->setup.without_cluster_conf & 1;
 	w->conf.status_file = habit(w, &w->plan, 500);
 	for (uint32_t i = 0; i < sim_regular_count(w); i++) {
 		struct sim_node *n = &w->node[i];

@@ -262,17 +262,19 @@ void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_
  * reported success for the running node. This does not use params.rejoins, which is under test. */
 static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence reason)
 {
-	const bool always = !n->file.corosync_conf_only || n->d.params.watchdog;
+	/* A reload takes effect only when the next read completes. */
+	const struct qd_params *p = &n->d.engine.state.params;
+	const bool always = !n->file.corosync_conf_only || p->watchdog;
 
 	switch (reason) {
 	case QD_SELF_FENCE_SCORE:
-		return n->d.params.reboot;
+		return p->reboot;
 	case QD_SELF_FENCE_EVICTED:
 		return always || n->undead || n->fabric_fenced;
 	case QD_SELF_FENCE_HEARTBEAT:
-		return n->d.params.self_fence_on_timeout;
+		return p->self_fence_on_timeout;
 	case QD_SELF_FENCE_QUORATE:
-		return always || n->d.params.self_fence_on_timeout;
+		return always || p->self_fence_on_timeout;
 	}
 	return false;
 }
