@@ -594,7 +594,8 @@ static void resolve_outage_mode(struct resolver *l)
 		finding_attribute_error(
 			l, "outage_mode",
 			"outage mode needs fencing that works without the quorum disk; set "
-			"outage_mode to 0, or set fence to auto");
+			"outage_mode to 0%s",
+			l->cs_config->proxmox ? "" : ", or set fence to auto");
 	if (outage_mode_obstacle(p))
 		finding_info(l, "Outage mode is not used, because %s", outage_mode_obstacle(p));
 	else
@@ -616,27 +617,12 @@ static void resolve_resets(const struct qd_config *c, struct qd_params *p)
 	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
 }
 
-static void resolve_policy(struct resolver *l)
+static void check_fencing(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
-	struct qd_params *p = l->params;
+	const struct qd_params *p = l->params;
 
-	p->min_score = or_default(c->min_score, 0);
-	p->heuristic_count = c->heuristic_count;
-	p->fast_failover = or_default(c->fast_failover, 0) != 0;
-	p->waits_for_corosync = !p->fast_failover && !timings_are_explicit(&l->settings);
-	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
-	resolve_resets(c, p);
-	p->fencing = c->fence != QD_FENCE_OFF;
-	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
-	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
-	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
-	if (l->cs_config->proxmox && p->fencing)
-		finding_attribute_warning(
-			l, "fence",
-			"Proxmox VE fences nodes by itself, and qdiskd has no fence device "
-			"there; run 'qdisk-tool set fence=none'");
-	if (!l->cs_config->proxmox && !p->fencing)
+	if (!p->fencing)
 		finding_attribute_warning(
 			l, "fence",
 			"qdiskd does not fence failed nodes, so shared data is not "
@@ -655,6 +641,47 @@ static void resolve_policy(struct resolver *l)
 			"pauses its watchdog, so it could resume writing after it counts "
 			"as fenced; use a fence agent, or set watchdog_outside to 1 if the "
 			"watchdog keeps running during a pause");
+}
+
+/* The HA manager of Proxmox VE fences with the first watchdog, which watchdog-mux holds. */
+static void check_proxmox_fencing(struct resolver *l)
+{
+	const char *watchdog = l->config->watchdog;
+
+	if (l->params->poison_pill)
+		finding_attribute_error(l, "fence",
+					"Proxmox VE does not wait for a poison pill, because it "
+					"fences nodes by itself; set fence to none");
+	else if (l->params->fencing)
+		finding_attribute_warning(
+			l, "fence",
+			"Proxmox VE fences nodes by itself, and qdiskd has no fence device "
+			"there; run 'qdisk-tool set fence=none'");
+	if (strcmp(watchdog, "/dev/watchdog") == 0 || strcmp(watchdog, "/dev/watchdog0") == 0)
+		finding_attribute_error(l, "watchdog",
+					"the HA manager of Proxmox VE needs this watchdog, and "
+					"cannot share it; remove the setting");
+}
+
+static void resolve_policy(struct resolver *l)
+{
+	const struct qd_config *c = l->config;
+	struct qd_params *p = l->params;
+
+	p->min_score = or_default(c->min_score, 0);
+	p->heuristic_count = c->heuristic_count;
+	p->fast_failover = or_default(c->fast_failover, 0) != 0;
+	p->waits_for_corosync = !p->fast_failover && !timings_are_explicit(&l->settings);
+	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
+	resolve_resets(c, p);
+	p->fencing = c->fence != QD_FENCE_OFF;
+	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
+	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
+	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
+	if (l->cs_config->proxmox)
+		check_proxmox_fencing(l);
+	else
+		check_fencing(l);
 	if (c->device[0] == '\0' && c->label[0] == '\0')
 		finding_attribute_error(
 			l, "label",

@@ -239,6 +239,30 @@ TEST(poison_pill_fencing_is_rejected_without_a_watchdog, three)
 	assert_true(params.poison_pill);
 }
 
+TEST(proxmox_keeps_its_watchdog_and_its_fencing, two)
+{
+	cs_config.proxmox = true;
+	config.fence = QD_FENCE_OFF;
+	strcpy(config.watchdog, "/dev/watchdog");
+	assert_rejected("Proxmox VE needs this watchdog");
+	strcpy(config.watchdog, "/dev/watchdog0");
+	assert_rejected("Proxmox VE needs this watchdog");
+	strcpy(config.watchdog, "/dev/watchdog1");
+	assert_accepted();
+	config.fence = QD_FENCE_POISON_PILL;
+	assert_rejected("set fence to none");
+}
+
+TEST(outage_mode_is_rejected_on_proxmox_without_the_advice_to_fence, two)
+{
+	config.fence = QD_FENCE_OFF;
+	config.outage_mode = 1;
+	assert_rejected("set fence to auto");
+	cs_config.proxmox = true;
+	assert_rejected("set outage_mode to 0");
+	assert_false(found(QD_SEV_ERROR, (const char *const[]){ "set fence to auto", NULL }));
+}
+
 TEST(poison_pill_fencing_in_a_virtual_machine_needs_watchdog_outside, three)
 {
 	config.fence = QD_FENCE_POISON_PILL;
