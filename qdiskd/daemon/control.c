@@ -432,6 +432,15 @@ static void outdated_accept(const struct request *q)
 	qd_engine_accept_outdated(&q->d->engine);
 }
 
+/* A node that cannot read the disk counts no missed heartbeats, so waiting would not help. */
+static const char *why_it_may_be_running(const struct daemon *d)
+{
+	if (d->snapshot.failing.error && !d->snapshot.failing.write)
+		return "this node cannot read the quorum disk to see whether it is running; see "
+		       "qdisk-troubleshooting(7), \"THE QUORUM DISK HAS FAILED\"";
+	return "its last heartbeat on the quorum disk is too recent, so it may be running";
+}
+
 /* An administrator confirms that the node is off. The reply is "NAME ID", for Pacemaker. If the node
  * may have newer data, the request must end with the word "discard". */
 static size_t on_fence_ack(const struct request *q)
@@ -448,9 +457,7 @@ static size_t on_fence_ack(const struct request *q)
 	if (peer_refusal(q) && !never_readable)
 		return reply(q, "refused", peer_refusal(q));
 	if (qd_peer_may_be_running(s, q->id))
-		return reply(q, "refused",
-			     "its last heartbeat on the quorum disk is too recent, so it may be "
-			     "running");
+		return reply(q, "refused", why_it_may_be_running(q->d));
 	if (s->cs.connected && qd_has(s->cs.members, q->id))
 		return reply(
 			q, "refused",

@@ -287,6 +287,10 @@ TEST(confirmation_is_rejected_while_the_node_is_a_corosync_member, setup)
 	replies("fence-ack 2", "ok n2 2");
 }
 
+CASE(rejected_confirmation_blames_the_disk_if_it_cannot_be_read, setup,
+     replies("fence-ack 2", "refused its last heartbeat"), d.snapshot.failing.error = EIO,
+     replies("fence-ack 2", "refused this node cannot read the quorum disk"))
+
 TEST(confirmation_discards_newer_data_only_if_it_says_so, setup)
 {
 	n2->block.incarnation = 0;
