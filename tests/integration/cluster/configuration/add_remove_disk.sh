@@ -111,6 +111,7 @@ add_refuses_file_that_corosync_would_not_start_with() {
 	files_remember
 	fails add-disk /dev/qlun --yes
 	output_has 'quorum.device.votes must be specified'
+	output_has 'set quorum_votes to 1'
 	nothing_was_changed
 }
 
@@ -535,12 +536,33 @@ proxmox_starts() {
 both_have() { [ "$(grep -c -- "$1" "$RIG_ST"/n[12]/corosync.conf | grep -c ':1$')" = 2 ]; }
 lock_release_is_requested() { [ "$(stat -c %Y "$1")" = 0 ]; }
 
+# pmxcfs ignores a file whose config_version is too low, so the nodes do not run with its settings.
+proxmox_refuses_file_that_was_not_copied() {
+	sed -i 's/config_version: 1/config_version: 0/' "$RIG_ST/pve/corosync.conf"
+	fails add-disk /dev/qlun --yes
+	output_has 'differs from /etc/pve/corosync.conf'
+	sed -i 's/config_version: 0/config_version: 1/' "$RIG_ST/pve/corosync.conf"
+}
+
+# pvecm changes the file while the command waits for the lock.
+proxmox_keeps_the_change_of_another_program() {	# LOCK
+	mkdir "$1"
+	tool_start set tko_up=3 --yes
+	await 60 lock_release_is_requested "$1"
+	sed -i 's/config_version: .*/config_version: 20/' "$RIG_ST/pve/corosync.conf"
+	rmdir "$1"
+	tool_ends 1
+	output_has 'modified by another program'
+	await 20 both_have 'config_version: 20'
+}
+
 # tests/system/machines/proxmox.sh has the other commands, with the real ssh and systemd.
 proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	local lock=$RIG_ST/pve/priv/lock/file-corosync_conf
 	pair_starts
 	rm -f "$RIG_ST/cib.xml"
 	proxmox_starts
+	proxmox_refuses_file_that_was_not_copied
 	node_exec 2 touch /run/qdiskd.masked
 	fails add-disk /dev/qlun --yes
 	output_has 'previous configuration is active again'
@@ -559,6 +581,7 @@ proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	refute grep -iE 'watchdog|enable fencing' "$RIG_ST/output" "$RIG_ST"/n[12]/qdiskd.out
 	fails set 'exec_router=ping -c1 router' --yes
 	output_has 'reads only one word'
+	proxmox_keeps_the_change_of_another_program "$lock"
 	primitive power stonith:fence_ipmilan | cib_write	# elsewhere, this would allow two_node
 	succeeds remove-disk --yes
 	output_has 'does not get two_node, because Proxmox VE'
