@@ -96,6 +96,7 @@ TEST(next_daemon_remembers_that_the_node_was_quorate, follower)
 
 	outdated();
 	qd_recall(&m.s, memory);
+	is(m.s.guard.outage.inherited >> 63, 0); /* the guard would read it as part of a ring ID */
 	assert_runs();
 }
 
@@ -111,6 +112,11 @@ CASE(node_does_not_add_itself_to_the_record_of_a_fellow_member, follower, record
 CASE(view_whose_member_has_left_for_a_newer_membership_is_not_recorded, follower,
      records(1, 7, N1 | qd_bit(4)), peer_ring(1, 99, N1 | qd_bit(4)), m.stays_quorate = true,
      cycle(), assert_written(7, N1 | qd_bit(4)))
+
+CASE(view_is_not_recorded_while_corosync_synchronizes, follower, alone_and_quorate(),
+     m.in.cs.syncing = true, cycle(), assert_written(1, N1 | N2 | N3))
+CASE(record_in_a_corrupt_slot_is_ignored, follower, records(1, 7, N1),
+     m.slot[0].result = QD_SLOT_CORRUPT, cycle(), assert_written(1, N1 | N2 | N3))
 
 TEST(generation_does_not_advance_while_writes_fail, follower)
 {

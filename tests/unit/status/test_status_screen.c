@@ -171,6 +171,9 @@ CASE(status_gives_no_age_for_a_last_run_in_the_future, setup, waits_for_node_2(-
 CASE(status_offers_no_override_while_the_newer_node_runs, setup, waits_for_node_2(0),
      snapshot.visible |= qd_bit(2), assert_shows("waits for n2; n2 is running"),
      assert_does_not_show("fence-ack"))
+CASE(status_offers_no_override_while_the_newer_node_itself_waits, setup, waits_for_node_2(0),
+     snapshot.node[1].waiting = true, assert_shows("waits for n2; n2 is running"),
+     assert_does_not_show("fence-ack"))
 CASE(status_says_so_if_the_disk_does_not_show_the_last_node, setup, waits_for_node_2(0),
      snapshot.outdated.last_node = 0, assert_shows("does not show which node ran last"))
 
@@ -335,6 +338,14 @@ TEST(corosync_is_not_to_be_restarted_with_an_invalid_configuration, partition)
 	assert_shows("and restart corosync");
 	snapshot.corosync.device_disabled = true;
 	assert_does_not_show("and restart corosync");
+}
+
+TEST(proxmox_is_told_to_edit_its_own_corosync_conf, partition)
+{
+	snapshot.proxmox = snapshot.two_node = snapshot.corosync.device_disabled = true;
+	assert_shows("remove two_node from /etc/pve/corosync.conf");
+	assert_shows("fix /etc/pve/corosync.conf");
+	assert_does_not_show("corosync-cfgtool -R");
 }
 
 TEST(withdrawn_vote_has_the_remedy_for_its_reason, partition)

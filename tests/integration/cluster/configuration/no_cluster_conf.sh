@@ -180,7 +180,7 @@ proxmox_node_with_the_guests_wins_a_partition() {
 	follower_wins "$b" 'it runs guests'
 
 	# Both nodes have guests and a watchdog, but only pve-ha-lrm would reset its node.
-	stand_in "$a" vm UNIX-LISTEN:/var/run/qemu-server/102.qmp
+	stand_in "$a" vm UNIX-LISTEN:/run/qemu-server/102.qmp
 	for n in 1 2; do stand_in $n watchdog-mux UNIX-LISTEN:/run/watchdog-mux.sock; done
 	stand_in "$a" pve-ha-lrm UNIX-CONNECT:/run/watchdog-mux.sock,retry=30
 	stand_in "$b" pve-ha-lrm UNIX-LISTEN:/run/idle.sock
