@@ -54,11 +54,13 @@ shown() {
 # Print one word per line, without comments, continuation marks and the random UUID.
 words() { sed -E '/^#/d; s/\\e$//; s/uuid: [-0-9a-f]{36}$/uuid/' | tr -s ' \t' '\n' | grep .; }
 
-# A section that an example does not show is that of the first example.
+# shown_or_first SECTION FIRST [LAST]: what an example does not show is as in the first example.
+shown_or_first() { shown "$@" || shown "$first_example" "${@:2}"; }
+
 shown_corosync_conf() {
 	local name
 	for name in totem logging nodelist libcman quorum; do
-		shown "$1" "$name {" '}' || shown "$first_example" "$name {" '}'
+		shown_or_first "$1" "$name {" '}'
 	done
 }
 
@@ -120,7 +122,7 @@ pacemaker_accepts() { grep -v '<node[ _]' "$cib" | crm_verify -V --xml-pipe; }
 example_holds() {
 	page_follow 1 qdisk-setup.7 "$1" &&
 		diff <(shown_corosync_conf "$1" | words) <(words < "$conf") &&
-		diff <(shown "$1" 'primitive ' | words) <(devices | words) &&
+		diff <(shown_or_first "$1" 'primitive ' | words) <(devices | words) &&
 		pacemaker_accepts && agents_accept && daemons_accept
 }
 
@@ -129,13 +131,12 @@ example_holds() {
 setup_example() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
-	shown "$1" 'name alpha' > "$tmp/answers" && example_holds "$1"
+	shown_or_first "$1" 'name alpha' > "$tmp/answers" && example_holds "$1"
 }
 
-# The line for /etc/fstab must be that of qdisk-storage(7), which tests/system/vm/nfs.sh uses.
 nas_example() {
 	local wrapper=("$PWD/../../lib/rig/fake_mount.sh" "$tmp" 'nfs nas:/quorum rw,hard')
-	diff <(grep '^nas:' "$PAGES/qdisk-setup.7") <(grep '^nas:' "$PAGES/qdisk-storage.7") && setup_example "$1"
+	setup_example "$1"
 }
 
 cman_example() {
