@@ -342,6 +342,9 @@ if command -v mandoc >/dev/null; then
 			!(($2 ~ /^#/ ? $1 $2 : $2) in there) { print $1 ": " $2 " is not there" }' "$dir/places" - |
 		none html_has_no_dead_link
 	check html_has_links grep -q 'href="qdisk-troubleshooting.7.html"' "$dir/html/index.html"
+	for chart in tests/bench/*.svg; do
+		grep -qF "src=\"${chart##*/}\"" "$dir/html/index.html" || echo "the index does not show $chart"
+	done | none html_index_shows_the_charts_of_the_benchmark
 else
 	skip html_has_no_dead_link "mandoc is not installed"
 fi
