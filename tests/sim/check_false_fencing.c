@@ -259,8 +259,10 @@ void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_
 }
 
 /* Return true if the node's configuration asks for a reset for this reason, or if a fence agent has
- * reported success for the running node. This does not use params.rejoins, which is under test. */
-static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence reason)
+ * reported success for the running node. A write that lands after its machine was fenced looks the
+ * same to the peers. This does not use params.rejoins, which is under test. */
+static bool reset_was_requested(const struct sim_world *w, const struct sim_node *n,
+				enum qd_self_fence reason)
 {
 	/* A reload takes effect only when the next read completes. */
 	const struct qd_params *p = &n->d.engine.state.params;
@@ -270,7 +272,7 @@ static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence rea
 	case QD_SELF_FENCE_SCORE:
 		return p->reboot;
 	case QD_SELF_FENCE_EVICTED:
-		return always || n->undead || n->fabric_fenced;
+		return always || n->undead || n->fabric_fenced || qd_has(w->check.forged, n->id);
 	case QD_SELF_FENCE_HEARTBEAT:
 		return p->self_fence_on_timeout;
 	case QD_SELF_FENCE_QUORATE:
@@ -282,7 +284,7 @@ static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence rea
 /* no-unrequested-reset: a node resets itself only if the administrator has asked for that. */
 void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self_fence reason)
 {
-	if (!reset_was_requested(n, reason))
+	if (!reset_was_requested(w, n, reason))
 		sim_fail(w, "no-unrequested-reset", n->id,
 			 "resets itself although no setting asks for that");
 }
