@@ -27,6 +27,10 @@
 #include "qd_protocol.h"
 #include "qd_latency.h"
 
+/** One read in this many covers all slots, which is about once a minute with the default timings. A
+ * bad sector is thus found before a failover depends on it, and so is its repair. */
+#define QD_CYCLES_PER_LONG_READ 256u
+
 /**
  * The maximum number of immediate cycles between two ticks. The first few run back to back; later
  * ones are spaced by the interval divided by this number.

@@ -77,6 +77,19 @@ static enum fence_outcome task_survey(struct fence_session *s)
 	return FENCE_SUCCEEDED;
 }
 
+static enum fence_outcome task_links(struct fence_session *s)
+{
+	qd_mask down[CS_LINKS_MAX];
+	char text[FENCE_MSG_LEN] = "";
+
+	if (cs_links_down(down) != 0)
+		return FENCE_FAILED;
+	for (unsigned link = 0; link < CS_LINKS_MAX; link++)
+		qd_text_add(text, sizeof(text), "%llx ", (unsigned long long)down[link]);
+	fence_log(s, FENCE_MSG_RESULT, "%s", text);
+	return FENCE_SUCCEEDED;
+}
+
 /* Pacemaker recovers the services only after one of its own devices has fenced the node, whatever
  * qdiskd's methods have done. If Pacemaker cannot be asked now, the test of the methods stands. */
 static enum fence_outcome task_test_both(struct fence_session *s)
@@ -119,6 +132,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_WAIT, fence_pacemaker_wait },
 		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
 		{ FENCE_TASK_SURVEY, task_survey },
+		{ FENCE_TASK_LINKS, task_links },
 		{ FENCE_TASK_TEST_METHODS, fence_test },
 		{ FENCE_TASK_TEST_PACEMAKER, fence_pacemaker_test },
 		{ FENCE_TASK_TEST_BOTH, task_test_both },

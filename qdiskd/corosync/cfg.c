@@ -52,3 +52,28 @@ int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_L
 	}
 	return count;
 }
+
+int cs_links_down(qd_mask ret_down[CS_LINKS_MAX])
+{
+	corosync_cfg_handle_t handle;
+	unsigned self = 0;
+	cs_error_t rc;
+
+	if (corosync_cfg_initialize(&handle, NULL) != CS_OK)
+		return -ENOTCONN;
+	memset(ret_down, 0, CS_LINKS_MAX * sizeof(*ret_down));
+	rc = corosync_cfg_local_get(handle, &self);
+	for_each_node (id, rc == CS_OK ? ~qd_bit(self) : 0) {
+		struct corosync_cfg_node_status_v1 node = { .reachable = 0 };
+
+		/* The call fails for an ID that is not configured. */
+		if (corosync_cfg_node_status_get(handle, id, CFG_NODE_STATUS_V1, &node) != CS_OK)
+			continue;
+		for (unsigned link = 0; node.reachable && link < CS_LINKS_MAX; link++) {
+			if (node.link_status[link].enabled && !node.link_status[link].connected)
+				ret_down[link] |= qd_bit(id);
+		}
+	}
+	(void)corosync_cfg_finalize(handle);
+	return rc == CS_OK ? 0 : -ENOTCONN;
+}

@@ -95,6 +95,8 @@ static int node_add(struct cmap_reader *r, const char *key)
 
 	if (cs_node_position(key, &position) < 0)
 		return 0;
+	if (strstr(key, ".ring") && !strstr(key, ".ring0_"))
+		r->config->several_links = true;
 	for (uint32_t i = 0; i < r->config->node_count; i++) {
 		if (r->position[i] == position)
 			return 0;

@@ -543,7 +543,7 @@ static size_t on_maintenance_wait(const struct request *q)
 	return reply(q, "runs", names);
 }
 
-/* "SECONDS REASON"; the reason is for the log. The reply has the number of the order. */
+/* "SECONDS REASON"; the reason is for the log and the status. The reply has the number of the order. */
 static size_t on_maintenance(const struct request *q)
 {
 	char *reason, order[16];
@@ -555,6 +555,7 @@ static size_t on_maintenance(const struct request *q)
 	if (*reason)
 		log_line(LOG_NOTICE, "maintenance: %.200s", reason);
 	qd_engine_maintenance(&q->d->engine, (uint32_t)seconds);
+	window_reason_set(q->d, reason);
 	(void)snprintf(order, sizeof(order), "%" PRIu32, q->d->engine.state.maintenance.order);
 	return reply(q, "ok", order);
 }

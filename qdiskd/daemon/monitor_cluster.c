@@ -7,12 +7,19 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "daemon.h"
 #include "events.h"
 
 #define REPEAT_MS 3600000u
+
+/* A countdown is logged again if its end has moved by more than this. */
+#define TIMER_MOVED_MS 10000u
+
+/* The unit of cs_values.countdown, in which the longest maintenance window fits into 16 bits. */
+#define COUNTDOWN_UNIT_MS 2000u
 
 /* ---- The log of problems ---- */
 
@@ -45,9 +52,13 @@ static void on_problem(const struct problem_search *f, enum problem_level level,
 	if (!entry)
 		return;
 	entry->found = true;
+	if (entry->logged[0] && (f->timer_ms > entry->timer_ms + TIMER_MOVED_MS ||
+				 entry->timer_ms > f->timer_ms + TIMER_MOVED_MS))
+		entry->due_ms = f->now_ms;
 	if (f->type->log_after_s ? f->now_ms < entry->due_ms : strcmp(entry->logged, text) == 0)
 		return;
 	entry->due_ms = f->now_ms + REPEAT_MS;
+	entry->timer_ms = f->timer_ms;
 	(void)snprintf(entry->logged, sizeof(entry->logged), "%s", text);
 	(void)snprintf(line, sizeof(line), "%s%s%s", text, remedy[0] ? "; remedy: " : "", remedy);
 	event_emit(d, level == CRITICAL ? LOG_ERR : LOG_WARNING, f->type->begin_event, f->node,
@@ -70,7 +81,8 @@ void problems_log(struct daemon *d, uint64_t now_ms)
 	for (const struct problem_type *type = problem_types; type->name; type++) {
 		if (type->logged)
 			type->find(&(struct problem_search){ type, &d->snapshot, now_ms,
-							     d->snapshot.node_id, on_problem, d });
+							     d->snapshot.node_id, on_problem, d,
+							     0 });
 	}
 	for (unsigned i = m->count; i > 0; i--) {
 		struct tracked_problem *entry = &m->problem[i - 1];
@@ -99,26 +111,26 @@ static const char *const value_name[] = {
 
 static struct cs_values values_of(const struct qd_params *p)
 {
-	struct cs_values v = { { p->token_ms,
-				 p->votes,
-				 p->expected,
-				 p->timings.interval_ms,
-				 p->timings.tko,
-				 p->timings.tko_up,
-				 p->timings.upgrade_wait,
-				 p->timings.master_wait,
-				 (uint32_t)p->path_timeout_ms,
-				 p->device_timeout_ms,
-				 p->sync_timeout_ms,
-				 p->min_score,
-				 p->heuristic_count,
-				 p->master_wins,
-				 p->reboot,
-				 p->allow_kill,
-				 p->outage_mode,
-				 p->fencing,
-				 p->poison_pill,
-				 p->wait_for_last } };
+	struct cs_values v = { .value = { p->token_ms,
+					  p->votes,
+					  p->expected,
+					  p->timings.interval_ms,
+					  p->timings.tko,
+					  p->timings.tko_up,
+					  p->timings.upgrade_wait,
+					  p->timings.master_wait,
+					  (uint32_t)p->path_timeout_ms,
+					  p->device_timeout_ms,
+					  p->sync_timeout_ms,
+					  p->min_score,
+					  p->heuristic_count,
+					  p->master_wins,
+					  p->reboot,
+					  p->allow_kill,
+					  p->outage_mode,
+					  p->fencing,
+					  p->poison_pill,
+					  p->wait_for_last } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;
@@ -142,12 +154,72 @@ void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_i
 	}
 }
 
-void values_check(struct daemon *d)
-{
-	const struct cs_values local = values_of(&d->params);
-	struct cs_values reported[QD_NODE_MAX];
+/* ---- What the status needs from the peers ---- */
 
+void window_reason_set(struct daemon *d, const char *reason)
+{
+	d->cluster_monitor.window_order = d->engine.state.maintenance.order;
+	(void)snprintf(d->snapshot.maintenance_reason, STATUS_WINDOW_REASON_LEN, "%.*s",
+		       STATUS_WINDOW_REASON_LEN - 1, reason);
+}
+
+/* Every node passes the reason on, so that it outlasts a reboot of the node on which it was given. */
+static void window_reason_learn(struct daemon *d, const struct cs_values reported[QD_NODE_MAX])
+{
+	const uint32_t order = d->engine.state.maintenance.order;
+
+	if (d->cluster_monitor.window_order != order)
+		window_reason_set(d, "");
+	for_each_node (id, d->snapshot.maintenance_reason[0] ? 0 : d->params.nodes) {
+		if (reported[id - 1].window_order == order && reported[id - 1].window_reason[0])
+			window_reason_set(d, reported[id - 1].window_reason);
+	}
+}
+
+/* A node without the disk cannot compute its own countdown. It knows neither whether a peer could
+ * evict it, nor whether a maintenance window has begun since. */
+static void countdowns_put(const struct status_snapshot *s, uint64_t now_ms, struct cs_values *v)
+{
+	for (uint32_t i = 0; i < s->node_count; i++) {
+		const struct status_timer *timer = &s->node[i].timer;
+		const uint64_t left_ms = timer->due_ms > now_ms ? timer->due_ms - now_ms : 0;
+
+		if (timer->kind == STATUS_TIMER_PATH && s->node[i].id != s->node_id)
+			v->countdown[s->node[i].id - 1] =
+				(uint16_t)MIN(1 + left_ms / COUNTDOWN_UNIT_MS, UINT16_MAX);
+	}
+}
+
+/* Return the earliest end of path_timeout that a member reports for this node. */
+static struct status_timer countdown_get(const struct daemon *d, uint64_t now_ms,
+					 const struct cs_values reported[QD_NODE_MAX])
+{
+	struct status_timer timer = { .kind = STATUS_TIMER_NONE };
+
+	for_each_node (id, d->cs_state.members) {
+		const uint64_t units = reported[id - 1].countdown[d->params.node_id - 1];
+		const uint64_t due_ms = now_ms + (units - 1) * COUNTDOWN_UNIT_MS;
+
+		if (units && (timer.kind == STATUS_TIMER_NONE || due_ms < timer.due_ms))
+			timer = (struct status_timer){ STATUS_TIMER_PATH, id, due_ms };
+	}
+	return timer;
+}
+
+void values_check(struct daemon *d, uint64_t now_ms)
+{
+	struct cs_values local = values_of(&d->params), reported[QD_NODE_MAX];
+
+	static_assert(sizeof(local.window_reason) == STATUS_WINDOW_REASON_LEN, "same size");
+	if (d->snapshot.maintenance_reason[0]) {
+		local.window_order = d->cluster_monitor.window_order;
+		memcpy(local.window_reason, d->snapshot.maintenance_reason,
+		       sizeof(local.window_reason));
+	}
+	countdowns_put(&d->snapshot, now_ms, &local);
 	cs_values(d->cs, d->params.node_id, &local, reported);
 	values_differ(reported, d->params.node_id, &d->cs_config, d->snapshot.differs,
 		      sizeof(d->snapshot.differs));
+	window_reason_learn(d, reported);
+	d->cluster_monitor.own_timer = countdown_get(d, now_ms, reported);
 }

@@ -27,7 +27,8 @@
 /* Partitions are ranked by the last survey of the guests, so it must not be much older than this. */
 #define GUESTS_PERIOD_MS 5000u
 
-/* After a change, surveys are frequent until all nodes are online, but for a limited time. */
+/* After a change, surveys are frequent until all nodes are online and the services have moved, but
+ * for a limited time. */
 #define SETTLING_PERIOD_MS 2000u
 #define SETTLING_LIMIT_MS  90000u
 
@@ -113,6 +114,7 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 		return;
 	}
 	w->received = true;
+	w->had_services = w->had_services || w->survey.cluster.nodes.serving;
 	d->fence_monitor.pacemaker_online = devices_state(d) != 0;
 
 	/* Test now, or the status would be wrong for up to an hour. A node that was off could not be
@@ -140,11 +142,19 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 		w->survey.state = SURVEY_UNCLEAR;
 }
 
+/* Return true if the services are about to leave a node, or have not been started on the next one. */
+static bool services_move(const struct pacemaker_watch *w)
+{
+	const struct pacemaker_nodes *nodes = &w->survey.cluster.nodes;
+
+	return nodes->serving ? (nodes->serving & nodes->standby) != 0 : w->had_services;
+}
+
 static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
 {
 	const struct pacemaker_nodes *nodes = &w->survey.cluster.nodes;
-	const bool settled =
-		w->survey.state == SURVEY_RUNNING && nodes->online == w->members && !nodes->unclean;
+	const bool settled = w->survey.state == SURVEY_RUNNING && nodes->online == w->members &&
+			     !nodes->unclean && !services_move(w);
 
 	if (w->outdated)
 		return true;

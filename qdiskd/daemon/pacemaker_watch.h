@@ -15,6 +15,7 @@ struct pacemaker_watch {
 	uint64_t survey_ms;   /* when it ended, or when the daemon started */
 	struct fence_helper helper;
 	bool received;	     /* the running helper has sent its survey */
+	bool had_services;   /* a survey has found a running service */
 	bool outdated;	     /* something has changed since the last survey started */
 	uint64_t changed_ms; /* when the CIB file or the membership last changed */
 	qd_mask members;     /* corosync's members at that time */

@@ -18,6 +18,7 @@
 #include "reload.h"
 #include "restart_pending.h"
 #include "status_thread.h"
+#include "status_timers.h"
 
 /* Record the program's inode, so that tools can tell if an upgrade has replaced the file. */
 static void program_fill(struct status_snapshot *s)
@@ -47,6 +48,7 @@ static void fixed_fill(struct daemon *d)
 	s->timings = d->params.timings;
 	s->master_wins = d->params.master_wins;
 	s->fences = d->params.fencing;
+	s->self_fences = d->params.self_fence_on_timeout;
 	s->fences_by_disk = d->params.poison_pill;
 	s->heuristic_count = d->score.count;
 	for (uint32_t i = 0; i < d->score.count; i++)
@@ -338,6 +340,8 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	failing_fill(d);
 	vote_fill(d, state);
 	nodes_fill(d, state, now_ms);
+	timers_fill(s, state, &d->cluster_monitor.own_timer, now_ms);
+	strays_update(&d->strays, &d->engine, s);
 	s->score = state->ranking.score;
 	s->score_max = state->ranking.score_max;
 	s->score_required = state->ranking.score_required;

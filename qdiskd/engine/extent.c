@@ -12,10 +12,6 @@
  */
 #include "internal.h"
 
-/* One read in this many is long, which is about once a minute with the default timings. A bad sector
- * is thus found before a failover depends on it, and so is its repair. */
-#define CYCLES_PER_LONG_READ 256u
-
 /* The unused slots count as failing after this many errors. */
 #define LONG_READ_ERRORS_MAX 3u
 
@@ -36,7 +32,7 @@ static bool all_slots_wanted(const struct qd_engine *e)
 
 uint32_t engine_extent_choose(struct qd_engine *e)
 {
-	bool is_long = e->cycles % CYCLES_PER_LONG_READ == 0;
+	bool is_long = e->cycles % QD_CYCLES_PER_LONG_READ == 0;
 
 	if (!qd_engine_unused_slots_fail(e))
 		is_long = is_long || all_slots_wanted(e);

@@ -45,6 +45,9 @@
 #define FENCE_TASK_UNFENCE	  "unfence"	   /* unfence this node */
 #define FENCE_TASK_ACCESS	  "access"	   /* check this node's access to shared storage */
 
+/** Report corosync's links. The FENCE_MSG_RESULT has the masks of cs_links_down() in hexadecimal. */
+#define FENCE_TASK_LINKS "links"
+
 /** The probes by which partitions are ranked. */
 #define FENCE_TASK_PROBE_DEVICE	   "probe-device"
 #define FENCE_TASK_PROBE_PING	   "probe-ping" /* probe the device without a login */

@@ -139,6 +139,8 @@ static int nodes_read(const struct clusterconf_element *root, struct pacemaker_n
 		if (clusterconf_is(node, "standby", "true") ||
 		    clusterconf_is(node, "shutdown", "true"))
 			ret->standby |= node_bit(node);
+		if (clusterconf_is(node, "shutdown", "true"))
+			ret->stopping |= node_bit(node);
 		if (clusterconf_is(node, "unclean", "true"))
 			ret->unclean |= node_bit(node);
 	}

@@ -33,9 +33,10 @@ struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, ui
 
 /** The state of the cluster nodes. Each mask holds corosync node IDs; remote nodes are ignored. */
 struct pacemaker_nodes {
-	qd_mask online;	 /* Pacemaker runs on the node, and the node has joined */
-	qd_mask standby; /* the node is in standby or is shutting down, so it accepts no service */
-	qd_mask unclean; /* Pacemaker is waiting for the node to be fenced */
+	qd_mask online;	  /* Pacemaker runs on the node, and the node has joined */
+	qd_mask standby;  /* the node is in standby or is shutting down, so it accepts no service */
+	qd_mask stopping; /* those of `standby` that are shutting down */
+	qd_mask unclean;  /* Pacemaker is waiting for the node to be fenced */
 	/* The node runs a service that would have to move if the node failed. Fence devices are not
 	 * services. An instance of a clone counts only if it is promoted, because the other nodes
 	 * normally run instances of their own. */

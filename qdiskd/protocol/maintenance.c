@@ -134,15 +134,26 @@ bool qd_fencing_suspended(const struct qd_state *s, uint64_t now_ms)
 	return s->suspension.active || qd_maintenance_s(s, now_ms) > 0;
 }
 
-uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
+/* Return the time from which path_timeout counts. It lies in the future during a window. */
+static uint64_t without_disk_since_ms(const struct qd_state *s, const struct qd_peer *m)
 {
 	uint64_t since_ms = m->last_heartbeat_ms > s->maintenance.until_ms
 				    ? m->last_heartbeat_ms
 				    : s->maintenance.until_ms;
 
+	return s->suspension.end_ms > since_ms ? s->suspension.end_ms : since_ms;
+}
+
+uint64_t qd_path_timeout_end_ms(const struct qd_state *s, uint32_t id)
+{
+	return without_disk_since_ms(s, peer_of(s, id)) + s->params.path_timeout_ms;
+}
+
+uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
+{
+	const uint64_t since_ms = without_disk_since_ms(s, m);
+
 	if (s->suspension.active)
 		return 0;
-	if (s->suspension.end_ms > since_ms)
-		since_ms = s->suspension.end_ms;
 	return now_ms > since_ms ? now_ms - since_ms : 0;
 }

@@ -936,7 +936,78 @@ static void find_next_start(struct problem_search *f)
 			    "qdiskd would not start again on this node: %s", f->s->startup_problem);
 }
 
+/* Return what happens to a node when its timer expires. */
+static const char *timer_effect(const struct status_snapshot *s, enum status_timer_kind kind)
+{
+	if (kind == STATUS_TIMER_SELF_FENCE)
+		return "reset itself";
+	if (s->fences)
+		return "be fenced";
+	return s->self_fences && kind == STATUS_TIMER_PATH ? "be evicted, and then reset itself,"
+							   : "be evicted";
+}
+
+static void find_countdown(struct problem_search *f)
+{
+	static const char *const causes[] = {
+		[STATUS_TIMER_PATH] = "it has lost the quorum disk (path_timeout)",
+		[STATUS_TIMER_DAEMON] = "its qdiskd has stopped without a shutdown, or hangs",
+		[STATUS_TIMER_WINDOW] = "it has failed and the maintenance window ends then",
+		[STATUS_TIMER_SELF_FENCE] = "it has lost the quorum disk and no other node "
+					    "confirms that it may keep running",
+	};
+	const struct status_snapshot *s = f->s;
+	char name[STATUS_NAME_LEN];
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
+		const struct status_timer *timer = &s->node[i].timer;
+		char left[32] = "";
+
+		if (timer->kind == STATUS_TIMER_NONE)
+			continue;
+		f->node = s->node[i].id;
+		f->timer_ms = timer->due_ms;
+		qd_text_add_time(left, sizeof(left), MAX(timer->due_ms, f->now_ms) - f->now_ms);
+		add_problem(f, CRITICAL, remedy_for_timer(s, &s->node[i]).text,
+			    "%s will %s in %s, because %s", status_node_name(s, f->node, name),
+			    timer_effect(s, timer->kind), left, causes[timer->kind]);
+	}
+}
+
+static void find_links(struct problem_search *f)
+{
+	char links[PROBLEM_LEN] = "";
+
+	for (unsigned link = 0; link < QD_LINKS_MAX; link++) {
+		if (!f->s->link_down[link])
+			continue;
+		qd_text_add(links, sizeof(links), "%slink %u to ", links[0] ? "; " : "", link);
+		add_nodes(links, sizeof(links), f->s, f->s->link_down[link]);
+	}
+	if (links[0])
+		add_problem(
+			f, WARNING,
+			"run 'corosync-cfgtool -n' to see its addresses, and check that network",
+			"a corosync link is down: %s", links);
+}
+
+static void find_strays(struct problem_search *f)
+{
+	const struct status_snapshot *s = f->s;
+
+	if (s->strays)
+		add_problem(
+			f, WARNING,
+			"if that node was removed, run 'systemctl disable --now qdiskd corosync' "
+			"on it; if it was added, copy its corosync.conf to this node",
+			"node ID %u (%.60s) is writing to the quorum disk, but is not in this "
+			"node's corosync.conf, so qdiskd may refuse to start here",
+			qd_lowest(s->strays), s->stray_name[0] ? s->stray_name : "name unknown");
+}
+
 const struct problem_type problem_types[] = {
+	/* This comes first, because check_qdisk describes only the first problem. */
+	{ "countdown", .find = find_countdown, .logged = true, .log_after_s = 1 },
 	{ "two-node", .find = find_two_node },
 	{ "device-disabled", .find = find_disabled_device },
 	{ "corosync", .find = find_corosync },
@@ -958,6 +1029,8 @@ const struct problem_type problem_types[] = {
 	{ "disk-hangs", .find = find_disk_hangs, .logged = true, .log_after_s = 60 },
 	{ "disk-slow", .find = find_disk_slow },
 	{ "path-lost", .find = find_paths, .logged = true },
+	{ "link-down", .find = find_links, .logged = true },
+	{ "unknown-node", .find = find_strays, .logged = true },
 	{ "slot-unreadable", .find = find_unreadable_slots },
 	/* This waits longer than a start of qdiskd takes. */
 	{ "node-absent", .find = find_absent, .logged = true, .log_after_s = 30 },
@@ -1016,7 +1089,7 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (!known) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");
-	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->two_node ||
+	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->strays || s->two_node ||
 		   takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (s->unreadable_slots) {
@@ -1082,7 +1155,7 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 	for (const struct problem_type *type = problem_types; type->name; type++) {
 		if (type->find)
 			type->find(&(struct problem_search){ type, s, now_ms, s->node_id,
-							     put_problem, &array });
+							     put_problem, &array, 0 });
 	}
 	put_close(o, ']');
 }

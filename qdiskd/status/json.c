@@ -328,6 +328,8 @@ static void put_daemon(struct out *o, const struct status_snapshot *s)
 	}
 	put_text_or_null(o, "restart_risk", s->restart_risk ? s->restart_risk : "", NAME_MAX_BYTES);
 	put_number(o, "maintenance_s", s->maintenance_s);
+	if (s->maintenance_s && s->maintenance_reason[0])
+		put_text(o, "maintenance_reason", s->maintenance_reason, NAME_MAX_BYTES);
 }
 
 static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
@@ -350,7 +352,9 @@ static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64
 	put_text(o, "action", s->pacemaker.action_off ? "off" : "reboot", SHORT_MAX_BYTES);
 	if (s->pacemaker.state == SURVEY_RUNNING) {
 		put_mask(o, "online", nodes->online);
-		put_mask(o, "standby", nodes->standby);
+		put_mask(o, "serving", nodes->serving);
+		put_mask(o, "standby", nodes->standby & ~nodes->stopping);
+		put_mask(o, "stopping", nodes->stopping);
 		put_mask(o, "unclean", nodes->unclean);
 	}
 	put_close(o, '}');

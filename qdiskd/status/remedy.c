@@ -116,6 +116,34 @@ struct remedy remedy_for_member(const struct status_snapshot *s, const struct st
 	return remedy_for_absence(ABSENCE_MEMBER, name);
 }
 
+struct remedy remedy_for_timer(const struct status_snapshot *s, const struct status_node *node)
+{
+	const char *duration = s->maintenance_s ? "DURATION" : "30m";
+	char name[STATUS_NAME_LEN], peer[STATUS_NAME_LEN];
+
+	(void)status_node_name(s, node->id, name);
+	(void)status_node_name(s, node->timer.by, peer);
+	switch (node->timer.kind) {
+	case STATUS_TIMER_PATH:
+		return remedy_of("restore the path of %s to the disk; to gain time, run "
+				 "'qdisk-tool maintenance %s' on %s",
+				 name, duration, peer);
+	case STATUS_TIMER_DAEMON:
+		return remedy_of("run 'systemctl restart qdiskd' on %s; to gain time, run "
+				 "'qdisk-tool maintenance %s' on %s",
+				 name, duration, peer);
+	case STATUS_TIMER_WINDOW:
+		return remedy_of("bring %s back into the cluster; to gain time, run "
+				 "'qdisk-tool maintenance %s' on %s",
+				 name, duration, peer);
+	case STATUS_TIMER_SELF_FENCE:
+	case STATUS_TIMER_NONE:
+		break;
+	}
+	return remedy_of("restore this node's path to the disk now; no command can safely postpone "
+			 "the reset");
+}
+
 const char *remedy_for_vote_reason(const struct status_snapshot *s)
 {
 	static const struct {
@@ -228,6 +256,9 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 		return remedy_of("when the work is done, take %s out of maintenance", name);
 	case OBSTACLE_STANDBY:
 		return remedy_of("when the work is done, take %s out of standby", name);
+	case OBSTACLE_STOPPING:
+		return remedy_of("wait until %s has rebooted, or start Pacemaker there again",
+				 name);
 	case OBSTACLE_OFFLINE:
 		return remedy_of("start Pacemaker on %s, or check its log if it is running", name);
 	case OBSTACLE_NO_DEVICE:

@@ -39,7 +39,8 @@
 #define STATUS_REASON_LEN   160	   /* size of a reason in bytes, including the NUL */
 #define STATUS_PROBLEMS_MAX 12u	   /* problems in one reply; further ones are omitted */
 
-#define STATUS_FENCE_BY_LEN 32 /* size of status_fencing.by, including the NUL */
+#define STATUS_WINDOW_REASON_LEN 80 /* size of maintenance_reason, including the NUL */
+#define STATUS_FENCE_BY_LEN	 32 /* size of status_fencing.by, including the NUL */
 
 /** What users other than root see in place of a reason that may quote the configuration. */
 #define STATUS_REASON_FOR_ROOT "run 'qdisk-tool status' as root to see the reason"
@@ -58,6 +59,19 @@ struct status_fencing {
 /** A peer that has missed more heartbeats may have just died, although it is still listed as up. */
 #define STATUS_MISSED_MAX 2u
 
+/** A timer that will have a node fenced, reset or evicted, unless something changes. */
+struct status_timer {
+	enum status_timer_kind {
+		STATUS_TIMER_NONE,
+		STATUS_TIMER_PATH,	 /* the node stays without the disk for path_timeout */
+		STATUS_TIMER_DAEMON,	 /* its corosync runs, but its qdiskd is silent */
+		STATUS_TIMER_WINDOW,	 /* it has failed, and the maintenance window ends */
+		STATUS_TIMER_SELF_FENCE, /* io_timeout or the watchdog; only for this node */
+	} kind;
+	uint32_t by;	 /* a node on which a maintenance window would postpone it; 0 if none */
+	uint64_t due_ms; /* when it expires */
+};
+
 /** The status of one configured node. */
 struct status_node {
 	uint32_t id;
@@ -71,6 +85,7 @@ struct status_node {
 	uint32_t score, score_max; /* as recorded in its status block */
 	uint64_t since_ms;	   /* when `state` or `up` last changed */
 	struct status_fencing fencing;
+	struct status_timer timer;
 	char device[STATUS_REASON_LEN]; /* how one of its fence devices fails; "" if none does */
 	bool reported_off;	   /* that device reports the node as off although it is running */
 	bool degraded;		   /* other devices can still fence the node */
@@ -194,6 +209,10 @@ struct status_snapshot {
 	char file[QD_PATH_LEN];	   /* the configuration file; "" if only corosync.conf is used */
 	uint64_t file_read_s;	   /* wall-clock time at which it was read */
 	uint32_t maintenance_s;	   /* time left in the maintenance window; 0 if there is none */
+	char maintenance_reason[STATUS_WINDOW_REASON_LEN]; /* the administrator's; "" if unknown */
+	qd_mask link_down[QD_LINKS_MAX];   /* the peers that each corosync link does not reach */
+	qd_mask strays;			   /* nodes that write heartbeats, but are not configured */
+	char stray_name[QD_NODE_NAME_LEN]; /* what the first of them calls itself */
 	char reject_reason
 		[QD_FINDING_LEN]; /* why the newest configuration was rejected; "" if not */
 	bool two_node; /* corosync has reloaded quorum.two_node, with which it would not start */
@@ -210,6 +229,7 @@ struct status_snapshot {
 	bool has_guests; /* the services are guests of Proxmox VE, and not Pacemaker's resources */
 	enum status_suspension suspension;
 	bool fences;	     /* the daemon is configured to fence failed nodes */
+	bool self_fences;    /* a node resets itself after a timeout without the disk */
 	bool fences_by_disk; /* it does so with a poison pill */
 	uint32_t fence_node; /* target of the last fencing operation; 0 if none */
 	enum qd_fence_result fence_result;

@@ -158,8 +158,10 @@ static struct obstacle pacemaker_obstacle(const struct status_snapshot *s, struc
 		return obstacle_of(OBSTACLE_NONE, 0);
 	if (online & cluster->unmanaged)
 		return obstacle_of(OBSTACLE_UNMANAGED, online & cluster->unmanaged);
+	if (online & ~cluster->nodes.stopping)
+		return obstacle_of(OBSTACLE_STANDBY, online & ~cluster->nodes.stopping);
 	if (online)
-		return obstacle_of(OBSTACLE_STANDBY, online);
+		return obstacle_of(OBSTACLE_STOPPING, online);
 	return obstacle_of(OBSTACLE_OFFLINE, after.survivors);
 }
 
@@ -213,6 +215,9 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		break;
 	case OBSTACLE_STANDBY:
 		qd_text_add(text, size, "%s %s in standby", names, is);
+		break;
+	case OBSTACLE_STOPPING:
+		qd_text_add(text, size, "Pacemaker is shutting down on %s", names);
 		break;
 	case OBSTACLE_OFFLINE:
 		qd_text_add(text, size, "%s %s not online in Pacemaker", names, is);

@@ -20,6 +20,7 @@ struct obstacle {
 		OBSTACLE_UNCLEAN,	/* Pacemaker is already waiting for `nodes` to be fenced */
 		OBSTACLE_UNMANAGED,	/* `nodes` are in maintenance */
 		OBSTACLE_STANDBY,	/* the survivors, `nodes`, are in standby */
+		OBSTACLE_STOPPING,	/* the survivors, `nodes`, are shutting down */
 		OBSTACLE_OFFLINE,	/* Pacemaker is not online on the survivors, `nodes` */
 		OBSTACLE_NO_DEVICE,	/* `nodes` have no fence device */
 		OBSTACLE_DEVICE_FAILS,	/* a fence device of `nodes` fails */

@@ -42,6 +42,9 @@ static void show_verdict(const struct screen *s, json_object *r)
 			"The maintenance window ends in %s. Until then, evictions are suspended "
 			"and warnings are hidden.",
 			left);
+		if (*reply_string(r, "maintenance_reason"))
+			qd_text_add(text, sizeof(text), " Reason: %s",
+				    reply_string(r, "maintenance_reason"));
 		screen_wrap(s, 0, 0, text);
 	}
 }
@@ -75,6 +78,7 @@ static void show_problems(const struct screen *s, json_object *all)
 enum column {
 	COL_NODE,
 	COL_STATE,
+	COL_SERVICES,
 	COL_DISK,
 	COL_MEMBERSHIP,
 	COL_VOTE,
@@ -85,7 +89,7 @@ enum column {
 
 typedef char row[COLUMNS][CELL_LEN];
 
-/* Return the text of a node's STATE column. */
+/* Return the text of a node's QDISKD column. */
 static const char *state_text(json_object *r, json_object *node)
 {
 	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
@@ -108,11 +112,52 @@ static const char *state_text(json_object *r, json_object *node)
 	return none ? "waiting" : state;
 }
 
+/* Return the text of a node's GUESTS column. */
+static const char *guests_text(json_object *r, int64_t id)
+{
+	if (reply_has(reply_get(r, "guests.ha"), id))
+		return "HA";
+	if (reply_has(reply_get(r, "guests.unmanaged"), id))
+		return "non-HA";
+	return reply_has(reply_get(r, "guests.none"), id) ? "none" : "?";
+}
+
+/* Return the text of a node's SERVICES column. */
+static const char *services_text(json_object *r, int64_t id)
+{
+	if (strcmp(reply_string(r, "pacemaker.state"), "running") != 0)
+		return "?";
+
+	/* Pacemaker still lists the services of a node that it has lost and not yet fenced. */
+	if (reply_has(reply_get(r, "pacemaker.unclean"), id))
+		return "unclean";
+	if (!reply_has(reply_get(r, "pacemaker.online"), id))
+		return "offline";
+	if (!reply_has(reply_get(r, "corosync.members"), id))
+		return "?";
+	if (reply_has(reply_get(r, "pacemaker.stopping"), id))
+		return "stopping";
+	if (reply_has(reply_get(r, "pacemaker.serving"), id))
+		return "active";
+	return reply_has(reply_get(r, "pacemaker.standby"), id) ? "standby" : "none";
+}
+
+/* Return the cell that says what runs on a node, or its title if `node` is NULL. It is empty in a
+ * cluster that has neither Pacemaker nor guests. */
+static const char *services_cell(json_object *r, json_object *node)
+{
+	if (reply_get(r, "guests"))
+		return node ? guests_text(r, reply_number(node, "id")) : "GUESTS";
+	if (reply_get(r, "pacemaker"))
+		return node ? services_text(r, reply_number(node, "id")) : "SERVICES";
+	return "";
+}
+
 /* Fill in the table row for a node, or the column titles if `node` is NULL. */
 static void row_fill(json_object *r, json_object *node, row cells)
 {
-	static const char *const titles[COLUMNS] = { "NODE", "STATE", "DISK", "COROSYNC",
-						     "VOTE", "SCORE", "SINCE" };
+	static const char *const titles[COLUMNS] = { "NODE",	 "QDISKD", "",	    "DISK",
+						     "COROSYNC", "VOTE",   "SCORE", "SINCE" };
 	const char *state = reply_string(node, "state"), *disk = reply_string(node, "disk");
 	bool up = reply_bool(node, "up");
 	bool member = reply_has(reply_get(r, "corosync.members"), reply_number(node, "id"));
@@ -133,6 +178,7 @@ static void row_fill(json_object *r, json_object *node, row cells)
 
 	for (int c = 0; c < COLUMNS; c++)
 		(void)snprintf(cells[c], CELL_LEN, "%s", node ? values[c] : titles[c]);
+	(void)snprintf(cells[COL_SERVICES], CELL_LEN, "%s", services_cell(r, node));
 	if (!node)
 		return;
 	if (!cells[COL_NODE][0])
@@ -168,13 +214,17 @@ static void show_nodes(const struct screen *s, json_object *r)
 		width[COL_NODE] = s->width - GAP - width[COL_STATE];
 	(void)fputc('\n', s->out);
 	for (size_t i = 0; i < count; i++) {
-		unsigned used = width[0], left = 0;
+		unsigned used = 0, left = 0;
 
 		screen_color(s, i == 0				       ? SCREEN_DIM
 				: strcmp(rows[i][COL_DISK], "ok") != 0 ? SCREEN_WARN
 								       : SCREEN_PLAIN);
-		for (int c = 0; c < COLUMNS && used <= s->width;
-		     used += GAP + (++c < COLUMNS ? width[c] : 0)) {
+		for (int c = 0; c < COLUMNS; c++) {
+			if (!width[c])
+				continue;
+			used += (c ? GAP : 0) + width[c];
+			if (used > s->width)
+				break;
 			(void)fprintf(s->out, "%*s", c ? (int)(left + GAP) : 0, "");
 			left = screen_cell(s, rows[i][c], width[c]);
 		}

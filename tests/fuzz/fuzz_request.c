@@ -97,6 +97,11 @@ void events_fence_requested(struct daemon *daemon, uint32_t node)
 	(void)daemon, (void)node;
 }
 
+void window_reason_set(struct daemon *daemon, const char *reason)
+{
+	(void)daemon, (void)reason;
+}
+
 void status_refresh(struct daemon *daemon)
 {
 	(void)daemon;

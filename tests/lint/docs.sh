@@ -206,7 +206,7 @@ same problems_are_recorded_as_stable_interfaces interfaces.txt "$dir/recorded" t
 # Each line is the name of a logged problem and its delay in seconds.
 awk -F '"' '/\.logged = true/ { print $2, (sub(/.*log_after_s = /, "") ? $0 + 0 : 0) }' "$dir/rows" >"$dir/code"
 awk '$1 == ".It" { count = split(substr($0, 8), names, " , ") }
-	/^qdiskd logs / { for (i = 1; i <= count; i++) print names[i], (/ seconds\.$/ ? $(NF - 1) : 0) }' \
+	/^qdiskd logs / { for (i = 1; i <= count; i++) print names[i], (/ seconds?\.$/ ? $(NF - 1) : 0) }' \
 	"$dir/entries" >"$dir/man"
 same logged_problems_in_the_man_page_are_those_of_the_table man "$dir/man" table "$dir/code"
 

@@ -4,7 +4,7 @@
 # rules and dashboard find their series in it. Prints TAP.
 #
 # A real Prometheus scrapes four targets in a private network namespace: "well" is healthy, "ill"
-# has nearly every problem, "blocked" has no quorum, and "down" has no daemon.
+# has nearly every problem, "doomed" has a countdown and no quorum, and "down" has no daemon.
 #
 # Environment: BUILD  directory of the built programs (default build/)
 set -u
@@ -50,7 +50,7 @@ printf 'HTTP/1.0 200 OK\r\nContent-Type: text/plain; version=0.0.4\r\n\r\n'
 [ "${2##*/}" != down ] || echo 'node_textfile_mtime_seconds{file="/a/qdisk.prom"} 1'
 END
 chmod 755 "$dir/answer"
-for state in well ill blocked down; do
+for state in well ill doomed down; do
 	mkdir "$dir/$state"
 	[ $state = down ] || "$build/tests/device/status_daemon" "$dir/$state/sock" $state &
 	socat "TCP-LISTEN:$port,fork,reuseaddr,bind=127.0.0.1" "EXEC:$dir/answer $build/qdisk-tool $dir/$state" &
@@ -87,7 +87,7 @@ full_disk_leaves_the_old_file() {
 }
 wrong_folder_is_told() { ! tool well --textfile /nonexistent/a && grep -q "/nonexistent/a: No such file" "$dir/output"; }
 
-for state in well ill blocked down; do check metrics_of_${state}_are_as_promtool_wants_them format_is_good $state; done
+for state in well ill doomed down; do check metrics_of_${state}_are_as_promtool_wants_them format_is_good $state; done
 check series_are_the_same_at_each_scrape series_stay_the_same
 check textfile_is_complete_and_world_readable file_is_whole_and_readable
 check old_textfile_is_kept_when_file_system_is_full full_disk_leaves_the_old_file

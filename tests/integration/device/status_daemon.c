@@ -5,6 +5,7 @@
  *   status_daemon SOCKET well      two healthy nodes
  *   status_daemon SOCKET ill       quorate but with many problems; counters grow with each reply
  *   status_daemon SOCKET blocked   no quorum
+ *   status_daemon SOCKET doomed    no quorum, and a node is about to be fenced
  *   status_daemon SOCKET file PATH whatever this file contains at the time of the request
  */
 #include <stdbool.h>
@@ -81,6 +82,7 @@ static int file_serve(const char *socket_name, const char *path)
 int main(int argc, char **argv)
 {
 	bool unhealthy = argc == 3 && strcmp(argv[2], "ill") == 0;
+	bool doomed = argc == 3 && strcmp(argv[2], "doomed") == 0;
 
 	if (argc == 4 && strcmp(argv[2], "file") == 0)
 		return file_serve(argv[1], argv[3]);
@@ -91,7 +93,10 @@ int main(int argc, char **argv)
 	two_nodes(&snapshot);
 	if (unhealthy)
 		add_problems(&snapshot);
-	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0;
+	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0 && !doomed;
+	if (doomed)
+		snapshot.node[1].timer =
+			(struct status_timer){ STATUS_TIMER_PATH, 1, NOW_MS + 26000 };
 	for (;;) {
 		struct pollfd asked = { .fd = status_fd(status), .events = POLLIN };
 

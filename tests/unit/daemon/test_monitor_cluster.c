@@ -119,3 +119,13 @@ TEST(all_problems_of_the_largest_cluster_are_tracked, setup)
 	problems_log(&d, 1000 * now_s);
 	is(d.cluster_monitor.count, 2 * QD_NODE_MAX);
 }
+
+TEST(countdown_is_logged_as_an_error_and_again_only_if_its_end_moves, setup)
+{
+	d.snapshot.node[1].timer =
+		(struct status_timer){ STATUS_TIMER_PATH, 1, 1000 * (now_s + 150) };
+	expect(100, "-/2 ");
+	is(last_level, LOG_ERR);
+	d.snapshot.node[1].timer.due_ms += 1800000;
+	expect(100, "-/2 ");
+}

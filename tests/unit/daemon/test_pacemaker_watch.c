@@ -105,6 +105,17 @@ TEST(surveys_are_frequent_for_a_limited_time_while_a_member_is_offline, setup)
 	is(pass(600), 20);
 }
 
+TEST(surveys_are_frequent_until_the_services_have_moved, setup)
+{
+	pacemaker.cluster.nodes.serving = pacemaker.cluster.nodes.standby = qd_bit(1);
+	d.pacemaker.outdated = true;
+	is(pass(10), 5);
+	pacemaker.cluster.nodes.serving = 0;
+	is(pass(10), 5);
+	pacemaker.cluster.nodes.serving = qd_bit(2);
+	is(pass(10), 1);
+}
+
 TEST(suspension_outlasts_a_failed_survey_and_ends_when_pacemaker_stops, setup)
 {
 	pacemaker.cluster.maintenance_mode = true;

@@ -391,9 +391,9 @@ CASE(stop_signal_cancels_the_restart_of_a_daemon_without_disk, disk_is_back,
 TEST(differing_values_are_reported_for_the_local_node_and_the_peer)
 {
 	/* Each value is sent plus 1, so that 0 means unknown. Node 3 sends only the token. */
-	struct cs_values announced[QD_NODE_MAX] = { { { 3001, 3, 6, 201 } },
-						    { { 4001, 3, 6, 261 } },
-						    { { 4001 } } };
+	struct cs_values announced[QD_NODE_MAX] = { { .value = { 3001, 3, 6, 201 } },
+						    { .value = { 4001, 3, 6, 261 } },
+						    { .value = { 4001 } } };
 	char text[STATUS_REASON_LEN];
 
 	values_differ(announced, 1, NULL, text, sizeof(text));

@@ -107,6 +107,14 @@ static struct pacemaker_nodes nodes_of(const char *xml)
 	return cluster_of(xml).nodes;
 }
 
+TEST(node_that_shuts_down_is_told_apart_from_one_in_standby)
+{
+	const struct pacemaker_nodes nodes = nodes_of(
+		CLUSTER("<node id='1' shutdown='true'/><node id='2' standby='true'/>", ""));
+
+	is(nodes.stopping, qd_bit(1));
+}
+
 TEST(node_states_are_read_and_remote_nodes_are_ignored)
 {
 	struct pacemaker_nodes nodes =

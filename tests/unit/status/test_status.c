@@ -162,6 +162,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		s->node[i].guests = QD_GUESTS_UNMANAGED;
 		s->node[i].fencing.state = STATUS_FENCING_RUNS;
 		s->node[i].waiting = false;
+		s->node[i].timer.kind = STATUS_TIMER_SELF_FENCE;
 		s->node[i].fencing.has_device = true;
 		LONGEST(s->node[i].name);
 		LONGEST(s->node[i].fencing.by);
@@ -177,6 +178,9 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->pacemaker.state = SURVEY_RUNNING;
 	s->pacemaker.cluster.maintenance_mode = s->pacemaker.cluster.fencing_disabled = true;
 	s->suspension = STATUS_SUSPENDED_BY_PEER;
+	s->self_fences = true;
+	LONGEST(s->maintenance_reason);
+	LONGEST(s->stray_name);
 	LONGEST(s->cluster);
 	LONGEST(s->node_name);
 	LONGEST(s->device);

@@ -68,7 +68,7 @@ TEST(status_of_a_healthy_cluster_is_one_screen_without_warnings, setup)
 	assert_string_equal(screen(SCREEN_WIDTH, false),
 			    "Cluster rig would survive the next failure.\n"
 			    "\n"
-			    "NODE  STATE    DISK  COROSYNC  VOTE   SCORE  SINCE\n"
+			    "NODE  QDISKD   DISK  COROSYNC  VOTE   SCORE  SINCE\n"
 			    "n1    master   ok    member    yes    1/2    12.0 s\n"
 			    "n2    running  ok    member    spare  2/2    11.5 s\n"
 			    "\n"
@@ -406,3 +406,61 @@ TEST(each_obstacle_in_pacemaker_has_its_own_remedy, setup)
 	cluster->nodes.standby = qd_bit(2);
 	assert_shows("take n2 out of standby");
 }
+
+TEST(table_shows_which_node_runs_the_services, setup)
+{
+	struct pacemaker_nodes *nodes = &snapshot.pacemaker.cluster.nodes;
+
+	two_nodes();
+	snapshot.pacemaker.state = SURVEY_RUNNING;
+	*nodes = (struct pacemaker_nodes){ .online = 3, .serving = qd_bit(2) };
+	assert_shows("NODE  QDISKD   SERVICES  DISK ");
+	assert_shows("n1    master   none      ok ");
+	assert_shows("n2    running  active    ok ");
+	nodes->unclean = qd_bit(2);
+	assert_shows("n2    running  unclean ");
+	snapshot.pacemaker.state = SURVEY_STOPPED;
+	assert_shows("n1    master   ?  ");
+}
+
+TEST(table_shows_which_node_runs_the_guests, setup)
+{
+	two_nodes();
+	snapshot.has_guests = true;
+	snapshot.node[0].guests = QD_GUESTS_NONE;
+	snapshot.node[1].guests = QD_GUESTS_HA;
+	assert_shows("NODE  QDISKD   GUESTS  DISK ");
+	assert_shows("n1    master   none    ok ");
+	assert_shows("n2    running  HA      ok ");
+}
+
+TEST(node_that_shuts_down_is_not_in_standby, setup)
+{
+	two_nodes();
+	snapshot.pacemaker.state = SURVEY_RUNNING;
+	snapshot.pacemaker.cluster.nodes =
+		(struct pacemaker_nodes){ .online = 3, .standby = 2, .stopping = 2 };
+	assert_shows("because Pacemaker is shutting down on n2");
+	assert_does_not_show("standby");
+}
+
+TEST(countdown_names_the_command_and_is_not_hidden_by_a_window, setup)
+{
+	two_nodes();
+	snapshot.fences = true;
+	snapshot.node[0].timer = (struct status_timer){ STATUS_TIMER_PATH, 2, NOW_MS + 26000 };
+	assert_shows("  ! n1 will be fenced in 26.0 s, because it has lost the quorum disk");
+	assert_shows("run 'qdisk-tool maintenance 30m' on n2\n");
+	snapshot.maintenance_s = 10;
+	strcpy(snapshot.maintenance_reason, "new switch");
+	assert_shows("  ! n1 will be fenced in");
+	assert_shows("Reason: new switch\n");
+}
+
+CASE(status_names_each_link_that_is_down, setup, all_healthy(), snapshot.link_down[0] = 2,
+     snapshot.link_down[3] = 6,
+     assert_shows("  ! a corosync link is down: link 0 to n2; link 3 to n2 and n3\n"))
+
+CASE(status_names_a_removed_node_that_writes_to_the_disk, setup, two_nodes(),
+     snapshot.strays = qd_bit(3), strcpy(snapshot.stray_name, "n3"),
+     assert_shows("would NOT survive"), assert_shows("  ! node ID 3 (n3) is writing to the"))

@@ -61,6 +61,16 @@ start_is_refused_if_unconfigured_node_uses_the_disk() {
 	second_refused 78 "node ID 1 (n1) is using this disk but is missing from the local corosync.conf; copy"
 }
 
+# With the same two configurations, n2 starts first. To n2, n1 is then like a node that was removed.
+running_daemon_reports_unconfigured_node_on_the_disk() {
+	qdiskd_stop 1
+	qdiskd_start 2
+	await 30 status_is 2 .node_id 2
+	qdiskd_start 1
+	await 180 log_contains 2 "node ID 1 (n1) is writing to the quorum disk, but is not in this node's corosync.conf"
+	status_is 2 'any(.problems[]; .name == "unknown-node")' true
+}
+
 # The label contains the cluster's name.
 lun_of_another_cluster_is_refused() {
 	local n
@@ -203,6 +213,7 @@ rig_stop
 cluster_start 2
 scenario duplicate_node_id_is_refused_with_76
 scenario start_is_refused_if_unconfigured_node_uses_the_disk
+scenario running_daemon_reports_unconfigured_node_on_the_disk
 rig_stop
 
 # Without a quorum provider, every corosync reports quorum. That would fail the split-brain check,

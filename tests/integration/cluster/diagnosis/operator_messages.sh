@@ -115,6 +115,8 @@ maintenance_is_announced_once() {
 	log_contains 1 "maintenance: array firmware"
 	await 5 log_contains 2 "maintenance window of 1800 s announced by node n1"
 	await 5 quietly status_contains 2 "The maintenance window ends in 30 min"
+	await 10 quietly status_contains 2 "Reason: array firmware"
+	status_contains 1 "Reason: array firmware"
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/output"
 	await 5 log_contains 1 "the maintenance window has ended"
 	await 5 status_is 1 .maintenance_s 0
@@ -135,20 +137,61 @@ unconfirmed_by() {
 		refute grep -q "The maintenance window has" "$output"
 }
 
+# counts_down NODE REGEX: succeed if check_qdisk is critical on the node, and if it and the log both
+# show this countdown.
+counts_down() {
+	node_exec "$1" "$RIG_BUILD/check_qdisk" > "$RIG_ST/told" || :
+	grep -qE "^QDISK CRITICAL - .*$2" "$RIG_ST/told" && grep -qE "$2" "$RIG_ST/n$1/qdiskd.out" &&
+		diag "n$1: $(cat "$RIG_ST/told")"
+}
+
+# First the daemon and then the whole node fails during a window.
+failed_node_has_a_countdown_until_the_window_ends() {
+	local m other
+	m=$(a_master)
+	other=$(others "$m")
+	node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance 10m > "$RIG_ST/output"
+	qdiskd_kill "$other"
+	await 30 counts_down "$m" "n$other will be fenced in (9|10) min.*its qdiskd has stopped"
+	node_power_cut "$other"
+	await 30 quietly status_contains "$m" "it has failed and the maintenance window ends then"
+	await 30 quietly node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance end
+	await 30 fenced_once "$other" "$since"
+	await 10 log_contains "$m" "problem no longer reported: n$other will be fenced"
+	cluster_restore
+}
+
+# Add a second link on which node 2 cannot answer, and then repair it.
+link_that_is_down_is_reported() {
+	node_exec 1 ip address add 10.77.1.1/24 dev eth0
+	node_exec 2 ip address add 10.77.1.2/32 dev lo
+	node_exec 2 ip route add blackhole 10.77.1.1
+	conf_write_corosync sed -E "s/ring0_addr: $RIG_NET\.([0-9]+)/&\nring1_addr: 10.77.1.\1/"
+	node_exec 1 timeout 30 corosync-cfgtool -R > /dev/null
+	await 60 quietly status_contains 1 "a corosync link is down: link 1 to n2 >"
+	log_contains 1 "a corosync link is down: link 1 to n2; remedy"
+	node_exec 2 ip route replace 10.77.1.1 dev eth0
+	await 60 log_contains 1 "problem no longer reported: a corosync link is down"
+	conf_write
+	node_exec 1 timeout 30 corosync-cfgtool -R > /dev/null
+}
+
 # Node 1 is a corosync member without the disk, so no command passes in either direction.
 maintenance_fails_unless_every_member_confirms() {
-	local before other
+	local before other n
 	cluster_restore
 	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 30m > "$RIG_ST/output"
 	before=$(log_count 1 "$REJOINING")
 	lun_path 1 err
 	await 60 log_grown 1 "$REJOINING" "$before"
+	for n in 1 2; do await 20 counts_down "$n" "n1 will be fenced in (29|30) min.*'qdisk-tool maintenance DURATION' on n2"; done
 	unconfirmed_by 2 1 1h &
 	other=$!
 	unconfirmed_by 1 2 end
 	wait "$other"
 	status_is 1 .maintenance_s 0
 	status_is 2 '.maintenance_s > 1800' true
+	await 20 counts_down 1 "n1 will be fenced in (5. min|60 min|1 h)" # although n1 knows of no window
 	lun_path 1 ok
 	cluster_restore
 	await 30 quietly node_exec 2 "$RIG_BUILD/qdisk-tool" maintenance end
@@ -162,6 +205,8 @@ scenario maintenance_is_announced_once
 scenario peers_report_member_that_is_missing_from_the_disk
 scenario status_reports_failing_disk_with_its_error
 scenario maintenance_fails_unless_every_member_confirms
+scenario failed_node_has_a_countdown_until_the_window_ends
+scenario link_that_is_down_is_reported
 scenario logged_command_resolves_failed_fencing
 scenario waiting_startup_logs_its_maximum_wait
 scenario lost_disk_is_replaced_by_following_the_log

@@ -64,11 +64,12 @@ partition_that_needs_disk_vote_self_fences_in_disk_outage() {
 	since=$(rig_now)
 	lun_all hang
 	for n in 1 2; do await "$RIG_VOTE_EXPIRY_S" node_died "$n" "$since" reboot; done
+	log_contains 1 "n1 will reset itself in"
 	lun_all ok
 }
 
 paranoid_reboots_while_the_io_hangs() {
-	local since
+	local since n
 	sed -i 's/io_timeout=/paranoid=/' "$RIG_ST/n3/cluster.conf"
 	cluster_restore
 	since=$(rig_now)
@@ -76,6 +77,7 @@ paranoid_reboots_while_the_io_hangs() {
 	# The other nodes acknowledge its liveness, so the node survives until path_timeout expires.
 	await $((PATH_MS / 1000 + RIG_VOTE_EXPIRY_S)) node_died 3 "$since" reboot
 	log_contains 3 "Failed to send a heartbeat in time - REBOOTING"
+	for n in 1 3; do log_contains $n "n3 will be evicted, and then reset itself, in"; done
 	lun_all ok
 	conf_write
 	cluster_restore

@@ -31,10 +31,29 @@ settings_suspend_fencing_and_resume_it() {
 	await 5 log_contains 1 "problem no longer reported: fencing is suspended"
 }
 
+table_shows() { node_exec 1 "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" && grep -qE "$1" "$RIG_ST/status"; }
+
 standby_node_does_not_count_as_a_survivor() {
 	node_exec 2 crm_attribute --node n1 --name standby --update on
 	await 20 survived_losses_are "master disk network"
+	await 60 table_shows '^n2 +running +active '
+	table_shows '^n1 +master +standby '
 }
+
+# The service on n2 takes long to stop, so that n2 stays online while its Pacemaker shuts down.
+node_that_shuts_down_is_not_in_standby() {
+	local stopper
+	node_exec 2 crm_resource --resource service --set-parameter op_sleep --parameter-value 8 > /dev/null
+	await 60 node_exec 2 grep -q op_sleep /var/lib/pacemaker/cib/cib.xml
+	pacemaker_stop 2 &
+	stopper=$!
+	await 60 surveyed_as_stopping
+	status_is 1 '.pacemaker.standby | tostring' '[1]'
+	wait "$stopper"
+	pacemaker_start 2
+	await 90 status_is 1 '.pacemaker.online | length' 2
+}
+surveyed_as_stopping() { node_exec 1 touch /var/lib/pacemaker/cib/cib.xml && table_shows '^n2 +running +stopping '; }
 
 # The master's own Pacemaker is stopped, so it learns of the maintenance from the status block of n2.
 paused_node_is_not_evicted_in_maintenance_mode() {
@@ -59,10 +78,14 @@ node_is_turned_off_when_the_maintenance_ends() {
 
 cluster_start 2 votes=1
 for n in 1 2; do node_exec $n install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-*} /usr/sbin; done
-primitive fence stonith:fence_qdisk | pacemaker_configure stonith-enabled=false stonith-action=off
+{
+	primitive fence stonith:fence_qdisk
+	primitive service ocf:pacemaker:Dummy
+} | pacemaker_configure stonith-enabled=false stonith-action=off
 scenario file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival
 scenario settings_suspend_fencing_and_resume_it
 scenario standby_node_does_not_count_as_a_survivor
+scenario node_that_shuts_down_is_not_in_standby
 scenario paused_node_is_not_evicted_in_maintenance_mode
 scenario node_is_turned_off_when_the_maintenance_ends
 tap_done

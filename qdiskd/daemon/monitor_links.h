@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Find out which of corosync's links are down. */
+#ifndef QD_DAEMON_MONITOR_LINKS_H
+#define QD_DAEMON_MONITOR_LINKS_H
+
+#include "fence/task.h"
+
+struct daemon;
+
+/** The periodic query of the links. All zero is the initial state. */
+struct link_monitor {
+	struct fence_helper helper;
+	qd_mask members; /* corosync's members at the last tick */
+	uint64_t due_ms; /* when to ask next */
+};
+
+/** Start a query if one is due. It updates d->snapshot.link_down. Call this at each tick. */
+void link_monitor_tick(struct daemon *d);
+
+#endif
