@@ -186,6 +186,14 @@ proxmox_node_with_the_guests_wins_a_partition() {
 	stand_in "$b" pve-ha-lrm UNIX-LISTEN:/run/idle.sock
 	stand_in "$b" pve-ha-crm UNIX-CONNECT:/run/watchdog-mux.sock,retry=30
 	follower_wins "$a" 'it runs HA guests'
+	await 30 guests_shown "$b" "$a" HA
+	await 30 guests_shown "$a" "$b" non-HA
+}
+
+# guests_shown READER NODE TEXT: succeed if the status of READER has this text in the node's GUESTS column.
+guests_shown() {
+	node_exec "$1" "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" &&
+		grep -qE "^n$2 +[a-z]+ +$3 " "$RIG_ST/status"
 }
 
 shuts_down() { qdiskd_stop "$1" && corosync_stop "$1" && node_power_cut "$1"; }
