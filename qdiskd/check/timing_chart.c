@@ -81,6 +81,24 @@ static uint64_t verdict_ms(const struct qd_params *p)
 	return p->waits_for_corosync && membership_ms > silent_ms ? membership_ms : silent_ms;
 }
 
+/* Return the time from a node's death until corosync has dropped it. */
+static uint64_t dropped_ms(const struct qd_params *p)
+{
+	const uint32_t short_ms = qd_short_consensus_ms(p);
+
+	return (uint64_t)p->token_ms + (short_ms ? short_ms : p->consensus_ms);
+}
+
+struct check_delays check_delays_of(const struct qd_params *p)
+{
+	return (struct check_delays){
+		.node_ms = verdict_ms(p) > dropped_ms(p) ? verdict_ms(p) : dropped_ms(p),
+		.partition_ms = (uint64_t)p->token_ms + p->consensus_ms + p->timings.interval_ms,
+		.race_ms = p->node_count == 2 ? p->token_ms / 2 + (uint64_t)p->fence_delay_ms : 0,
+		.path_ms = p->path_timeout_ms ? p->path_timeout_ms : verdict_ms(p),
+	};
+}
+
 void check_timing_chart(const struct qd_params *p, const char *prefix, char text[CHECK_CHART_BYTES])
 {
 	const struct qd_timings *t = &p->timings;
@@ -88,8 +106,7 @@ void check_timing_chart(const struct qd_params *p, const char *prefix, char text
 		 membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
 	uint64_t failure_ms = verdict_ms(p),
 		 master_ms = (uint64_t)(t->tko + t->master_wait + 4) * interval_ms;
-	const uint32_t short_ms = qd_short_consensus_ms(p);
-	const uint64_t death_ms = short_ms ? (uint64_t)p->token_ms + short_ms : membership_ms;
+	const uint64_t death_ms = dropped_ms(p);
 	char buffer[80];
 	const struct event node[EVENTS_MAX] = {
 		{ failure_ms, "the node is evicted, and fencing begins" },

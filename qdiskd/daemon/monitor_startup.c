@@ -8,7 +8,9 @@
  * after 20 seconds, because a path failover is not worth reporting. If that check fails too, the
  * problem appears in the log and the status, and checks run once a minute until it is fixed.
  *
- * Each check also runs qdisk-check-paths, which reports failed paths to the quorum disk.
+ * Each check also runs qdisk-check-paths, which reports failed paths to the quorum disk, and whether
+ * the disk shares corosync's network interface. If the program would start, `qdisk-tool check` runs
+ * next. While it reports an error, the checks are repeated every 20 seconds.
  *
  * A daemon that was started without the disk checks every 5 seconds instead, and each result counts at
  * once. restart_pending.c restarts that daemon after a check has passed.
@@ -93,6 +95,45 @@ static void on_requested_dry_run_done(void *arg, const struct runner_result *r)
 	d->startup_monitor.dry_run_done(d, dry_run_passed(r), line);
 }
 
+/* If the tool could not complete its check, the last result stays in effect. */
+static void on_tool_check_done(void *arg, const struct runner_result *r)
+{
+	struct daemon *d = arg;
+	struct check_finding found;
+	char line[RUNNER_TAIL];
+
+	last_line(r->output, line);
+	d->startup_monitor.running = false;
+	if (r->end == RUNNER_EXITED && r->code == EXIT_OK)
+		d->snapshot.check_error[0] = '\0';
+	else if (r->end == RUNNER_EXITED && check_finding_parse(line, &found))
+		(void)snprintf(d->snapshot.check_error, QD_FINDING_LEN, "%s", found.text);
+	if (d->snapshot.check_error[0])
+		d->startup_monitor.due_ms = r->now_ms + CONFIRM_MS;
+}
+
+/* Run the qdisk-tool that is installed beside this program. It finds the configuration as qdiskd
+ * does, so it needs the path only if qdiskd was given one. */
+static int tool_check_start(struct daemon *d)
+{
+	static const char *const env[] = { CHECK_RECORD_VARIABLE "=1", NULL };
+	char program[PATH_MAX + sizeof("qdisk-tool")], *slash;
+	const char *file = d->options.config_file;
+	const struct runner_command c = { .agent = program,
+					  .args = { "check", file ? "-c" : NULL, file },
+					  .env = env,
+					  .deadline_ms = DEADLINE_MS,
+					  .keep_output = true,
+					  .discard_stderr = true,
+					  .done = on_tool_check_done,
+					  .arg = d };
+
+	installed_program_path(program);
+	slash = strrchr(program, '/');
+	memcpy(slash ? slash + 1 : program, "qdisk-tool", sizeof("qdisk-tool"));
+	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
+}
+
 /* Handle the end of the dry run of a periodic check. */
 static void on_dry_run_done(void *arg, const struct runner_result *r)
 {
@@ -100,7 +141,7 @@ static void on_dry_run_done(void *arg, const struct runner_result *r)
 	char line[RUNNER_TAIL];
 
 	last_line(r->output, line);
-	d->startup_monitor.running = false;
+	d->startup_monitor.running = dry_run_passed(r) && tool_check_start(d) >= 0;
 	if (dry_run_passed(r))
 		would_start(d, r->code == EXIT_NO ? line : "");
 	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
@@ -137,6 +178,16 @@ int startup_monitor_dry_run(struct daemon *d, bool reserve, dry_run_done_fn done
 	return dry_run_start(d, env, on_requested_dry_run_done);
 }
 
+/* The interface is in the first line of the output of qdisk-check-paths. */
+static void shared_interface_set(struct status_snapshot *s, const char *output)
+{
+	const size_t skip = strlen(CHECK_INTERFACE_PREFIX);
+	const char *name = strncmp(output, CHECK_INTERFACE_PREFIX, skip) == 0 ? output + skip : "";
+
+	(void)snprintf(s->shared_interface, sizeof(s->shared_interface), "%.*s",
+		       (int)strcspn(name, "\n"), name);
+}
+
 /* Report failed paths separately, because they neither affect quorum yet nor prevent a start. */
 static void on_paths(void *arg, const struct runner_result *r)
 {
@@ -146,6 +197,7 @@ static void on_paths(void *arg, const struct runner_result *r)
 	/* A check that has run out of time does not show that a lost path is back. */
 	if (r->end != RUNNER_EXITED || r->code != 0)
 		return;
+	shared_interface_set(&((struct daemon *)arg)->snapshot, r->output);
 	last_line(r->output, line);
 	if (!check_finding_parse(line, lost))
 		lost->text[0] = '\0';

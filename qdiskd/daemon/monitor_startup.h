@@ -15,7 +15,8 @@ struct daemon;
  */
 typedef void (*dry_run_done_fn)(struct daemon *d, bool starts, const char *output);
 
-/** The periodic check. Its results are the members startup_problem and paths of the snapshot. */
+/** The periodic check. Its results are the members startup_problem, check_error, paths and
+ * shared_interface of the snapshot. */
 struct startup_monitor {
 	bool running;	   /* a check is running */
 	bool failed;	   /* the last check found that a start would fail */

@@ -46,6 +46,7 @@ static void fixed_fill(struct daemon *d)
 	(void)snprintf(s->label, sizeof(s->label), "%s", d->disk.label.name);
 	s->node_id = d->params.node_id;
 	s->timings = d->params.timings;
+	s->delays = check_delays_of(&d->params);
 	s->master_wins = d->params.master_wins;
 	s->fences = d->params.fencing;
 	s->self_fences = d->params.self_fence_on_timeout;

@@ -23,6 +23,7 @@ enum field {
 	NEEDS_QUORUM,
 	FREEZES,
 	MAY_LEAVE_RUNNING,
+	DEVICE_DELAYED,
 	GUESTS,
 	FIELDS
 };
@@ -47,6 +48,7 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[USES_KEYS] = survey->uses_keys,
 		[FREEZES] = cluster->freezes,
 		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
+		[DEVICE_DELAYED] = survey->device_delayed,
 		[GUESTS] = survey->guests,
 	};
 
@@ -75,6 +77,7 @@ bool survey_parse(const char *text, struct survey *ret)
 		.uses_keys = field[USES_KEYS] != 0,
 		.needs_quorum = field[NEEDS_QUORUM] != 0,
 		.may_leave_running = field[MAY_LEAVE_RUNNING] != 0,
+		.device_delayed = field[DEVICE_DELAYED] != 0,
 		.guests = (enum qd_guests)field[GUESTS],
 		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
 			     .fencing_disabled = field[FENCING_DISABLED] != 0,

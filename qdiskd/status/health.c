@@ -22,24 +22,26 @@
 
 /* The single failures that are evaluated. */
 enum loss {
-	LOSS_MASTER,
+	LOSS_MASTER, /* without a master, the member with the lowest ID, so that a pair has both rows */
 	LOSS_NODE,    /* the node, other than the master, whose failure is worst */
 	LOSS_DISK,    /* all nodes lose the quorum disk */
 	LOSS_NETWORK, /* every node is isolated from all others; but see majority_outcome() */
+	LOSS_PATH, /* one node loses the quorum disk; it does no more harm than that node's failure */
 	LOSSES
 };
 
 /* The predicted result of one failure. */
 struct outcome {
-	bool possible;		  /* false if there is nothing of this kind to lose */
-	bool waits;		  /* the survivors have no quorum until they have fenced the node */
-	uint32_t node;		  /* the node that fails; 0 if the failure is not that of a node */
-	qd_mask quorate;	  /* the nodes that are quorate afterward; 0 if the cluster stops */
-	qd_mask stop;		  /* the surviving nodes that lose quorum */
-	uint32_t votes;		  /* votes of the partition that was evaluated */
-	bool one_wins;		  /* only one node of `quorate` wins, and it is not known which */
-	bool needs_majority;	  /* no node would have quorum if all were isolated */
-	const char *preferred;	  /* why the guests' rule picks the node in `quorate`; or NULL */
+	bool possible;	       /* false if there is nothing of this kind to lose */
+	bool waits;	       /* the survivors have no quorum until they have fenced the node */
+	uint32_t node;	       /* the node that fails; 0 if the failure is not that of a node */
+	qd_mask quorate;       /* the nodes that are quorate afterward; 0 if the cluster stops */
+	qd_mask stop;	       /* the surviving nodes that lose quorum */
+	uint32_t votes;	       /* votes of the partition that was evaluated */
+	bool one_wins;	       /* only one node of `quorate` wins, and it is not known which */
+	bool needs_majority;   /* no node would have quorum if all were isolated */
+	const char *preferred; /* why the guests' rule picks the node in `quorate`; or NULL */
+	uint64_t delay_ms; /* time until the lost nodes are fenced, without the wait in a race */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 
@@ -132,6 +134,18 @@ static void services_check(const struct status_snapshot *s, qd_mask lost, struct
 								      .daemons = running(s) });
 }
 
+/* Return the nodes that are known to run services. */
+static qd_mask serving(const struct status_snapshot *s)
+{
+	return s->pacemaker.state == SURVEY_RUNNING ? s->pacemaker.cluster.nodes.serving : 0;
+}
+
+/* Return true if Pacemaker stops the services of a node as soon as that node loses quorum. */
+static bool stops_without_quorum(const struct status_snapshot *s)
+{
+	return s->pacemaker.state == SURVEY_RUNNING && !s->pacemaker.cluster.freezes;
+}
+
 /* What a failure does to the services, from the best case to the worst. */
 enum harm { HARM_NONE, HARM_PAUSE, HARM_UNKNOWN, HARM_NO_RECOVERY, HARM_NO_QUORUM };
 
@@ -148,11 +162,15 @@ static enum harm harm_of(const struct outcome *o)
 	return o->waits ? HARM_PAUSE : HARM_NONE;
 }
 
-/* Return true if `a` does more harm than `b`, or does the same harm and leaves fewer votes. */
-static bool is_worse(const struct outcome *a, const struct outcome *b)
+/* Return true if `a` is worse than `b`: by its harm, then by whether it hits a node that runs services,
+ * and then by the votes that it leaves. */
+static bool is_worse(const struct status_snapshot *s, const struct outcome *a,
+		     const struct outcome *b)
 {
 	if (harm_of(a) != harm_of(b))
 		return harm_of(a) > harm_of(b);
+	if (qd_has(serving(s), a->node) != qd_has(serving(s), b->node))
+		return qd_has(serving(s), a->node);
 	return a->votes < b->votes;
 }
 
@@ -166,11 +184,26 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
 		struct outcome o = takeover_outcome(s, side, waits_for_fencing(s, side));
 
 		o.node = qd_lowest(nodes);
+		o.delay_ms = s->delays.node_ms;
 		services_check(s, qd_bit(o.node), &o);
-		if (!worst.possible || is_worse(&o, &worst))
+		if (!worst.possible || is_worse(s, &o, &worst))
 			worst = o;
 	}
 	return worst;
+}
+
+/* Return true if a pair would have to decide a partition by a race to fence. A disk that is reached
+ * through corosync's interface is assumed to fail together with the network. */
+static bool partition_is_race(const struct status_snapshot *s)
+{
+	return s->node_count == 2 &&
+	       (s->outage.active || (s->shared_interface[0] && s->outage.possible));
+}
+
+/* Return true if the failure of one switch would leave a pair without any arbiter. */
+static bool switch_stops_pair(const struct status_snapshot *s)
+{
+	return s->node_count == 2 && s->shared_interface[0] && !partition_is_race(s);
 }
 
 /* Return the nodes that may win if each node is alone. Partitions are also ranked by the fence
@@ -182,7 +215,7 @@ static qd_mask partition_candidates(const struct status_snapshot *s)
 	uint32_t most_votes = 0;
 	qd_mask best = 0;
 
-	if (s->outage.active)
+	if (s->outage.active || partition_is_race(s))
 		return nodes; /* the one that still reaches a fence device wins the race */
 	for_each_node (id, nodes) {
 		const uint32_t votes = votes_of(s, qd_bit(id));
@@ -198,9 +231,12 @@ static qd_mask partition_candidates(const struct status_snapshot *s)
 }
 
 /* Return true if no single node could take the vote, because the others might be a majority in outage
- * mode. They keep writing heartbeats, so none of them is fenced. */
+ * mode. They keep writing heartbeats, so none of them is fenced. No single node can take it either if
+ * all lose the disk together with the network. */
 static bool majority_blocks_all(const struct status_snapshot *s)
 {
+	if (s->shared_interface[0] && qd_count(s->corosync.members) > 2)
+		return true;
 	return s->outage.possible && 2 * qd_count(running(s)) > s->node_count + 2;
 }
 
@@ -232,13 +268,18 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 		preferred = preference.reason;
 	}
 	for_each_node (id, candidates) {
-		const bool waits = s->outage.active && waits_for_fencing(s, qd_bit(id));
+		const bool waits =
+			s->outage.active ? waits_for_fencing(s, qd_bit(id)) : partition_is_race(s);
 		struct outcome o = takeover_outcome(s, qd_bit(id), waits);
 
 		services_check(s, members & ~qd_bit(id), &o);
 		if (!worst.possible || harm_of(&o) > harm_of(&worst))
 			worst = o;
 	}
+	if (worst.quorate && worst.obstacle.kind == OBSTACLE_NONE && partition_is_race(s) &&
+	    s->pacemaker.device_delayed)
+		worst.obstacle.kind = OBSTACLE_FENCE_DELAY;
+	worst.delay_ms = s->delays.partition_ms;
 	worst.possible = (members & (members - 1)) != 0;
 	worst.one_wins = worst.quorate && worst.quorate != candidates;
 	if (worst.one_wins)
@@ -258,13 +299,43 @@ static bool has_vote_without_disk(const struct status_snapshot *s)
 	return s->outage.stopped || 2 * votes > votes_of(s, UINT64_MAX);
 }
 
+/* Return true if a node that loses only the quorum disk would be evicted at its path_timeout. */
+static bool path_loss_evicts(const struct status_snapshot *s)
+{
+	return s->delays.path_ms != UINT64_MAX && s->suspension == STATUS_NOT_SUSPENDED &&
+	       !s->maintenance_s;
+}
+
+static bool members_need_disk(const struct status_snapshot *s)
+{
+	return votes_of(s, s->corosync.members) < s->corosync.quorum && !has_vote_without_disk(s);
+}
+
+/* A node that is evicted or loses quorum counts as failed. If no other node has the disk, this
+ * failure is the same as LOSS_DISK. */
+static struct outcome path_outcome(const struct status_snapshot *s)
+{
+	struct outcome o = { .quorate = s->corosync.members };
+
+	if (path_loss_evicts(s) || members_need_disk(s))
+		o = worst_node_failure(s, running(s));
+	else
+		services_check(s, /* lost */ 0, &o);
+	o.possible = !s->outage.active && qd_count(running(s)) > 1;
+	o.node = 0;
+	return o;
+}
+
 static struct outcome outcome_of(const struct status_snapshot *s, enum loss loss)
 {
-	qd_mask members = s->corosync.members, master = qd_bit(s->master) & members;
+	const qd_mask members = s->corosync.members;
+	const qd_mask master = qd_bit(s->master ? s->master : qd_lowest(members)) & members;
 	struct outcome o;
 
 	if (loss == LOSS_MASTER || loss == LOSS_NODE)
 		return worst_node_failure(s, loss == LOSS_MASTER ? master : members & ~master);
+	if (loss == LOSS_PATH)
+		return path_outcome(s);
 	if (loss == LOSS_NETWORK)
 		return majority_blocks_all(s) ? majority_outcome(s) : network_outcome(s);
 	o = partition_outcome(s, members,
@@ -301,6 +372,38 @@ static bool disk_unavailable(const struct status_snapshot *s, uint64_t now_ms)
 	return s->failing.error || s->outage.active ||
 	       status_io_in_flight_ms(s, now_ms) >
 		       (uint64_t)s->timings.interval_ms * s->timings.tko;
+}
+
+static uint32_t latency_p99_us(const struct status_snapshot *s)
+{
+	return MAX(s->latencies.read.p99_us, s->latencies.write.p99_us);
+}
+
+static bool disk_is_slow(const struct status_snapshot *s)
+{
+	return latency_p99_us(s) > 500 * s->timings.interval_ms;
+}
+
+static bool election_runs(const struct status_snapshot *s)
+{
+	return !s->master && !s->outage.active;
+}
+
+/* Return for how many seconds a failure from which the services recover would interrupt them, or 0 if
+ * it would not or that is not known. Fencing and the start of the services come on top. */
+static uint64_t interruption_s(const struct status_snapshot *s, enum loss loss,
+			       const struct outcome *o)
+{
+	qd_mask hit = loss == LOSS_NETWORK && (o->one_wins || o->needs_majority)
+			      ? s->corosync.members
+			      : o->stop | (o->node ? qd_bit(o->node) : 0);
+
+	if (o->waits && stops_without_quorum(s))
+		hit |= o->quorate;
+	if (loss == LOSS_DISK || loss == LOSS_PATH || harm_of(o) > HARM_PAUSE ||
+	    !(hit & serving(s)))
+		return 0;
+	return (o->delay_ms + (o->waits ? s->delays.race_ms : 0) + 999) / 1000;
 }
 
 /* Return true if this node can predict the effect of the next failure. */
@@ -408,16 +511,18 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 			    s->corosync.expected_votes, s->corosync.quorum);
 	} else if (o->needs_majority) {
 		qd_text_add(text, size, "a majority keeps quorum; without one, all nodes wait");
+	} else if (o->waits) {
+		add_list(text, size, s, o->quorate, o->one_wins ? " or " : " and ");
+		qd_text_add(text, size, " %s no quorum until fencing has succeeded",
+			    one_of(o->quorate) || o->one_wins ? "has" : "have");
+		if (stops_without_quorum(s))
+			qd_text_add(text, size,
+				    ", and ALL SERVICES STOP (no-quorum-policy is not freeze)");
 	} else {
 		add_list(text, size, s, o->quorate, o->one_wins ? " or " : " and ");
 		qd_text_add(text, size, " %s quorum with %u of %u votes",
 			    one_of(o->quorate) || o->one_wins ? "keeps" : "keep", o->votes,
 			    s->corosync.expected_votes);
-		if (o->waits)
-			qd_text_add(text, size, ", after a pause for fencing");
-		if (o->waits && s->pacemaker.state == SURVEY_RUNNING &&
-		    !s->pacemaker.cluster.freezes)
-			qd_text_add(text, size, " (no-quorum-policy is not freeze)");
 		if (o->stop) {
 			qd_text_add(text, size, ", ");
 			add_nodes(text, size, s, o->stop);
@@ -429,6 +534,39 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 		add_obstacle(text, size, s, o->obstacle);
 	}
 	add_guests_outcome(text, size, s, o);
+}
+
+/* Describe what happens to a node that loses only the quorum disk. */
+static void path_text(const struct status_snapshot *s, const struct outcome *o, char *text,
+		      size_t size)
+{
+	(void)snprintf(text, size, "that node %s quorum", members_need_disk(s) ? "loses" : "keeps");
+	if (path_loss_evicts(s))
+		qd_text_add(text, size, ", and is %s after %llu s",
+			    s->fences ? "fenced" : "evicted",
+			    (unsigned long long)(s->delays.path_ms + 999) / 1000);
+	else if (!members_need_disk(s))
+		qd_text_add(text, size, ", and is not fenced");
+	if (!o->quorate) {
+		qd_text_add(text, size, "; the others may LOSE QUORUM");
+	} else if (o->obstacle.kind != OBSTACLE_NONE) {
+		qd_text_add(text, size, ", but ");
+		add_obstacle(text, size, s, o->obstacle);
+	}
+}
+
+/* Append the length of an interruption, or only its minimum if the timings do not bound it. */
+static void add_interruption(char *text, size_t size, const struct status_snapshot *s,
+			     uint64_t now_ms, uint64_t seconds)
+{
+	const char *delayed_by = disk_is_slow(s) || io_hangs(s, now_ms) ? "the disk is slow"
+				 : election_runs(s)			? "there is no master yet"
+									: NULL;
+
+	qd_text_add(text, size, "; services down %s %llu s", delayed_by ? "at least" : "about",
+		    (unsigned long long)seconds);
+	if (delayed_by)
+		qd_text_add(text, size, " (%s)", delayed_by);
 }
 
 /* ---- Problems ---- */
@@ -743,16 +881,14 @@ static void find_disk_hangs(struct problem_search *f)
 static void find_disk_slow(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
-	const uint32_t half_us = 500 * s->timings.interval_ms;
-	const uint32_t worst_us = MAX(s->latencies.read.p99_us, s->latencies.write.p99_us);
 
-	if (worst_us > half_us && !s->failing.error && !io_hangs(s, f->now_ms))
+	if (disk_is_slow(s) && !s->failing.error && !io_hangs(s, f->now_ms))
 		add_problem(f, WARNING,
 			    "check the load on the storage with 'iostat -x 1'; if this latency is "
 			    "normal, raise the timeouts as described in qdisk-admin(7)",
 			    "the quorum disk is slow: its 99th percentile latency is %u ms, which "
 			    "exceeds half the heartbeat interval (%u ms)",
-			    worst_us / 1000, half_us / 1000);
+			    latency_p99_us(s) / 1000, s->timings.interval_ms / 2);
 }
 
 /* Report failed paths, which have no other symptom as long as one path still works. */
@@ -812,7 +948,7 @@ static void find_risk(struct problem_search *f)
 	const struct status_snapshot *s = f->s;
 	char text[PROBLEM_LEN] = "", name[STATUS_NAME_LEN];
 
-	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSSES; loss++) {
+	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSS_PATH; loss++) {
 		struct outcome o = outcome_of(s, (enum loss)loss);
 
 		if (o.possible && !o.quorate)
@@ -830,7 +966,7 @@ static void find_no_recovery(struct problem_search *f)
 	const struct status_snapshot *s = f->s;
 	char reason[PROBLEM_LEN] = "", name[STATUS_NAME_LEN];
 
-	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSSES; loss++) {
+	for (int loss = 0; can_predict(s, f->now_ms) && loss < LOSS_PATH; loss++) {
 		const struct outcome o = outcome_of(s, (enum loss)loss);
 
 		/* Maintenance mode has been reported as a suspension of fencing. */
@@ -1005,6 +1141,13 @@ static void find_strays(struct problem_search *f)
 			qd_lowest(s->strays), s->stray_name[0] ? s->stray_name : "name unknown");
 }
 
+static void find_check_error(struct problem_search *f)
+{
+	if (f->s->check_error[0])
+		add_problem(f, WARNING, "run 'qdisk-tool check' to see the remedy",
+			    "the configuration check has found an error: %s", f->s->check_error);
+}
+
 const struct problem_type problem_types[] = {
 	/* This comes first, because check_qdisk describes only the first problem. */
 	{ "countdown", .find = find_countdown, .logged = true, .log_after_s = 1 },
@@ -1044,6 +1187,7 @@ const struct problem_type problem_types[] = {
 	{ "differs", .find = find_differences, .logged = true, .log_after_s = 10 },
 	{ "next-start", .find = find_next_start, .logged = true, .begin_event = "would-not-start",
 	  .end_event = "would-start" },
+	{ "check", .find = find_check_error, .logged = true },
 	{ "shared-memory", .find = NULL },
 	{ "old-program", .find = NULL },
 	{ "old-configuration", .find = NULL },
@@ -1052,12 +1196,36 @@ const struct problem_type problem_types[] = {
 
 /* ---- The assessment ---- */
 
+/* Write the members "then" and "down_s" of a prediction. */
+static void put_result(struct out *o, const struct status_snapshot *s, enum loss loss,
+		       const struct outcome *out, uint64_t now_ms)
+{
+	const uint64_t down_s = interruption_s(s, loss, out);
+	char text[2 * PROBLEM_LEN];
+
+	if (loss == LOSS_PATH)
+		path_text(s, out, text, sizeof(text));
+	else
+		outcome_text(s, out, text, sizeof(text));
+	if (down_s) {
+		add_interruption(text, sizeof(text), s, now_ms, down_s);
+		put_number(o, "down_s", down_s);
+	}
+	if (loss == LOSS_NETWORK && s->shared_interface[0])
+		qd_text_add(
+			text, sizeof(text), "; the quorum disk uses %s too%s", s->shared_interface,
+			switch_stops_pair(s) ? ", so BOTH LOSE QUORUM if the switch fails" : "");
+	put_text(o, "then", text, sizeof(text));
+}
+
 /* Write one entry of "if_lost", and return what that failure would do to the services. */
 static enum harm put_loss(struct out *o, const struct status_snapshot *s, enum loss loss,
-			  bool known)
+			  uint64_t now_ms)
 {
-	static const char *const names[LOSSES] = { "master", "node", "disk", "network" };
-	static const char *const things[LOSSES] = { " (master)", "", "quorum disk", "network" };
+	static const char *const names[LOSSES] = { "master", "node", "disk", "network", "path" };
+	static const char *const things[LOSSES] = { "", "", "quorum disk", "network",
+						    "one node's disk" };
+	const bool known = can_predict(s, now_ms);
 	struct outcome out = outcome_of(s, loss);
 	const enum harm harm = known ? harm_of(&out) : HARM_UNKNOWN;
 	char name[STATUS_NAME_LEN] = "", text[2 * PROBLEM_LEN] = "";
@@ -1069,13 +1237,19 @@ static enum harm put_loss(struct out *o, const struct status_snapshot *s, enum l
 		if (out.node)
 			put_number(o, "node", out.node);
 		(void)snprintf(text, sizeof(text), "%s%s",
-			       out.node ? status_node_name(s, out.node, name) : "", things[loss]);
+			       out.node ? status_node_name(s, out.node, name) : things[loss],
+			       out.node && out.node == s->master ? " (master)" : "");
 		put_text(o, "what", text, sizeof(text));
-		outcome_text(s, &out, text, sizeof(text));
-		put_text(o, "then", text, sizeof(text));
+		put_result(o, s, loss, &out, now_ms);
 	}
 	put_close(o, '}');
 	return harm;
+}
+
+/* Return true if the failure of a node would stop the services on the healthy nodes too. */
+static bool node_failure_stops_all(const struct status_snapshot *s)
+{
+	return stops_without_quorum(s) && worst_node_failure(s, s->corosync.members).waits;
 }
 
 /* Write "safe" and "verdict". `harm` is the worst that any single failure would do. */
@@ -1104,10 +1278,18 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (s->suspension != STATUS_NOT_SUSPENDED) {
 		qd_text_add(text, sizeof(text),
 			    "is NOT PROTECTED: a failed node would not be fenced.");
+	} else if (s->check_error[0]) {
+		qd_text_add(text, sizeof(text),
+			    "cannot be assessed: 'qdisk-tool check' reports an error.");
+	} else if (election_runs(s)) {
+		qd_text_add(text, sizeof(text), "cannot be assessed: a master is being elected.");
+	} else if (node_failure_stops_all(s)) {
+		qd_text_add(text, sizeof(text), "would INTERRUPT ALL SERVICES if a node failed.");
 	} else {
 		/* Only Proxmox VE knows whether each guest would run again. */
-		qd_text_add(text, sizeof(text), "would %s the next failure.",
-			    s->has_guests ? "keep quorum after" : "survive");
+		qd_text_add(text, sizeof(text), "would %s the next failure%s.",
+			    s->has_guests ? "keep quorum after" : "survive",
+			    switch_stops_pair(s) ? ", except that of the switch" : "");
 		safe = true;
 	}
 	put_flag(o, "safe", safe);
@@ -1145,7 +1327,7 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 
 	put_open(o, "if_lost", '[');
 	for (int loss = 0; loss < LOSSES; loss++) {
-		const enum harm harm = put_loss(o, s, (enum loss)loss, known);
+		const enum harm harm = put_loss(o, s, (enum loss)loss, now_ms);
 
 		worst = harm > worst ? harm : worst;
 	}

@@ -32,4 +32,5 @@ void status_redact(struct status_snapshot *snapshot)
 		status_redact_command(snapshot->heuristic[i].program);
 	redact_reason(snapshot->reject_reason);
 	redact_reason(snapshot->startup_problem);
+	redact_reason(snapshot->check_error);
 }

@@ -267,6 +267,8 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 		return remedy_for_failing_devices(s, obstacle.nodes);
 	case OBSTACLE_DAEMON_NEEDED:
 		return remedy_of("run 'qdisk-tool status' on %s", name);
+	case OBSTACLE_FENCE_DELAY:
+		return remedy_of("remove the delay; 'qdisk-tool check' names the device");
 	case OBSTACLE_NONE:
 	case OBSTACLE_UNKNOWN:
 	case OBSTACLE_MAINTENANCE:

@@ -158,6 +158,7 @@ struct status_snapshot {
 	uint32_t master; /* node ID; 0 if there is no master */
 	qd_mask visible, initializing, quorate_set;
 	struct qd_timings timings;
+	struct check_delays delays;
 
 	enum qd_vote vote;	    /* never QD_VOTE_NONE */
 	uint32_t votes;		    /* the quorum device's votes */
@@ -218,7 +219,10 @@ struct status_snapshot {
 	bool two_node; /* corosync has reloaded quorum.two_node, with which it would not start */
 	bool proxmox;  /* this is a node of Proxmox VE, which distributes corosync.conf itself */
 	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
-	char differs[QD_FINDING_LEN];	      /* settings that differ on other nodes; "" if none */
+	char check_error[QD_FINDING_LEN]; /* the first error of `qdisk-tool check`; "" if none */
+	char shared_interface
+		[16]; /* carries both corosync and the quorum disk; "" if none is known */
+	char differs[QD_FINDING_LEN]; /* settings that differ on other nodes; "" if none */
 	char restart[80];	/* the changed setting for which a restart is pending; "" if none */
 	qd_mask restart_awaits; /* nodes that have not requested that restart yet */
 	bool restart_required;	/* that restart is left to the administrator */

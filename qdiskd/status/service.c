@@ -228,6 +228,9 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 	case OBSTACLE_DEVICE_FAILS:
 		qd_text_add(text, size, "a fence device of %s fails", names);
 		break;
+	case OBSTACLE_FENCE_DELAY:
+		qd_text_add(text, size, "a fence device's delay may get both nodes fenced");
+		break;
 	case OBSTACLE_NO_STORAGE:
 		qd_text_add(text, size, "%s has no access to shared storage", names);
 		break;

@@ -25,7 +25,8 @@ struct obstacle {
 		OBSTACLE_NO_DEVICE,	/* `nodes` have no fence device */
 		OBSTACLE_DEVICE_FAILS,	/* a fence device of `nodes` fails */
 		OBSTACLE_DAEMON_NEEDED, /* fencing needs a qdiskd on `nodes`, and there is none */
-		OBSTACLE_NO_STORAGE,	/* this node, `nodes`, has no access to shared storage */
+		OBSTACLE_FENCE_DELAY, /* a device's delay may cancel the lead in a race to fence */
+		OBSTACLE_NO_STORAGE,  /* this node, `nodes`, has no access to shared storage */
 		OBSTACLE_STORAGE_UNKNOWN, /* its access cannot be checked */
 	} kind;
 	qd_mask nodes; /* the nodes concerned; 0 if the obstacle concerns the whole cluster */

@@ -55,6 +55,8 @@ static void on_path_line(void *arg, const char *line)
 	const struct paths *p = arg;
 	unsigned long s;
 
+	if (strncmp(line, CHECK_INTERFACE_PREFIX, strlen(CHECK_INTERFACE_PREFIX)) == 0)
+		return; /* only the status uses this */
 	if (strncmp(line, "queue ", 6) != 0) {
 		if (p->report)
 			check_add_record(p->report, line);

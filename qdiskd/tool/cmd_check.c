@@ -122,8 +122,9 @@ static void add_daemon_problems(struct check_report *report)
 		json_object *p = json_object_array_get_idx(all, i);
 		bool error = strcmp(reply_string(p, "level"), "critical") == 0;
 
-		if (strcmp(reply_string(p, "name"), "path-lost") == 0)
-			continue; /* tool_check_paths() has just checked this */
+		if (strcmp(reply_string(p, "name"), "path-lost") == 0 ||
+		    strcmp(reply_string(p, "name"), "check") == 0)
+			continue; /* this command has just checked these */
 		check_add_finding(report, error ? QD_SEV_ERROR : QD_SEV_WARNING,
 				  reply_string(p, "name"), reply_string(p, "remedy"), "%s",
 				  reply_string(p, "text"));
@@ -141,6 +142,21 @@ static void add_daemon_problems(struct check_report *report)
 				reply_string(n, "name"), ms);
 	}
 	(void)json_object_put(r);
+}
+
+/* Print the first error for qdiskd, which keeps only the last 512 bytes of the output. A failing
+ * disk is left out, because qdiskd has more recent information about that. */
+static int first_error_print(const struct check_report *report)
+{
+	for (unsigned i = 0; i < report->count; i++) {
+		const struct check_finding *c = &report->finding[i];
+
+		if (c->severity != QD_SEV_ERROR || strcmp(c->name, "disk-unavailable") == 0)
+			continue;
+		(void)printf("error\t%s\t%.*s\n", c->name, 400, c->text);
+		return TOOL_NO;
+	}
+	return TOOL_OK;
 }
 
 int cmd_check(const struct options *o)
@@ -168,6 +184,8 @@ int cmd_check(const struct options *o)
 	g->inputs.loopback_name = g->loopback.name;
 	g->inputs.loopback_address = g->loopback.address;
 	check_configuration(&g->inputs, &g->report);
+	if (getenv(CHECK_RECORD_VARIABLE))
+		return first_error_print(&g->report);
 	if (!o->where)
 		add_daemon_problems(&g->report);
 	if (o->json)

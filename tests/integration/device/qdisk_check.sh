@@ -216,6 +216,33 @@ lost_portal() {
 	rm -r "$tmp/nodes" "$tmp/sbin/iscsiadm"
 	return $rc
 }
+# Only the first error is printed for qdiskd, and not a missing disk, which qdiskd notices itself.
+record_for_qdiskd() {
+	conf /dev/nonexistent && QDISK_CHECK_RECORD=1 checked 0 -c "$tmp/conf" && [ ! -s "$tmp/out" ] || return 1
+	agent=fence_nonexistent conf "$dev" && label_lun && QDISK_CHECK_RECORD=1 checked 1 -c "$tmp/conf" &&
+		[ "$(cut -f 1 "$tmp/out")" = error ] && grep -q fence_nonexistent "$tmp/out"
+}
+# interface_is EXPECTED LINK...: the NVMe paths lead to 127.0.0.9, and corosync has these addresses.
+interface_is() {
+	printf '#!/bin/sh\nprintf "LINK ID 0 udp\\n\\taddr\\t= %%s\\n" %s\n' "${*:2}" > "$tmp/sbin/corosync-cfgtool"
+	chmod 755 "$tmp/sbin/corosync-cfgtool"
+	# shellcheck disable=SC2016	# expanded in the namespaces
+	[ "$(PATH=$tmp/sbin:$PATH unshare -mn sh -ec 'mount --bind "$0" /sys/dev/block; mount -t tmpfs none /run
+		ip link set lo up; ip link add ring type veth; ip addr add 192.0.2.1/24 dev ring
+		exec "$@"' "$tmp/sys" "$BUILD/qdisk-check-paths" "$dev")" = "$1" ]
+}
+nvme_shares_interface() {
+	local n rc
+	for n in 0 1; do
+		echo tcp > "$subsystem/nvme$n/transport"
+		echo traddr=127.0.0.9,trsvcid=4420 > "$subsystem/nvme$n/address"
+	done
+	interface_is 'interface lo' 127.0.0.1 && interface_is '' 192.0.2.1 && interface_is '' 127.0.0.1 192.0.2.1 &&
+		echo fc > "$subsystem/nvme1/transport" && interface_is '' 127.0.0.1
+	rc=$?
+	rm "$tmp/sbin/corosync-cfgtool"
+	return $rc
+}
 no_device() { conf /dev/nonexistent && finds 1 disk-unavailable no-watchdog; }
 not_well_formed() { echo '<cluster' > "$tmp/conf"; checked 3 -c "$tmp/conf" && grep -q 'not well-formed' "$tmp/err"; }
 nothing() { checked 3 && grep -q corosync "$tmp/err"; }
@@ -459,6 +486,8 @@ check check_reports_reconnecting_nvme_path as_nvme_partition nvme_reconnecting
 check check_reports_removed_nvme_path as_nvme_partition nvme_removed
 check check_reports_persistent_loss_but_not_standby_nvme_path as_nvme_partition nvme_ana_states
 check check_warns_of_slow_nvme_failover as_nvme_partition nvme_slow_failover
+check paths_name_the_interface_that_corosync_shares as_nvme_partition nvme_shares_interface
+check check_prints_first_error_for_qdiskd record_for_qdiskd
 check check_reports_iscsi_portal_without_session lost_portal
 check check_fails_for_violated_timing_constraint timing_constraint_is_violated
 check check_exits_3_for_malformed_xml not_well_formed

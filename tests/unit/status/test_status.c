@@ -44,7 +44,9 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"then\":\"n1 keeps quorum with 3 of 5 votes\"},{\"loss\":\"disk\","
 		"\"survives\":false,\"what\":\"quorum disk\",\"then\":\"n1 and n3 LOSE QUORUM with 2 of 5 votes"
 		" (3 needed)\"},{\"loss\":\"network\",\"survives\":true,\"what\":\"network\","
-		"\"then\":\"n1 or n3 keeps quorum with 3 of 5 votes\"}],\"safe\":false,"
+		"\"then\":\"n1 or n3 keeps quorum with 3 of 5 votes\"},"
+		"{\"loss\":\"path\",\"survives\":true,\"what\":\"one node's disk\","
+		"\"then\":\"that node loses quorum, and is evicted after 150 s\"}],\"safe\":false,"
 		"\"verdict\":\"would NOT survive the next failure.\","
 		"\"problems\":[{\"level\":\"warning\",\"name\":\"next-failure\","
 		"\"text\":\"the cluster would lose quorum if the quorum disk failed now\","
@@ -191,6 +193,8 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	LONGEST(s->file);
 	LONGEST(s->reject_reason);
 	LONGEST(s->startup_problem);
+	LONGEST(s->check_error);
+	LONGEST(s->shared_interface);
 	LONGEST(s->restart);
 	s->restart_risk = s->startup_problem;
 	LONGEST(s->storage.why);

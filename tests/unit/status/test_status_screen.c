@@ -65,18 +65,20 @@ static void two_nodes(void)
 TEST(status_of_a_healthy_cluster_is_one_screen_without_warnings, setup)
 {
 	two_nodes();
-	assert_string_equal(screen(SCREEN_WIDTH, false),
-			    "Cluster rig would survive the next failure.\n"
-			    "\n"
-			    "NODE  QDISKD   DISK  COROSYNC  VOTE   SCORE  SINCE\n"
-			    "n1    master   ok    member    yes    1/2    12.0 s\n"
-			    "n2    running  ok    member    spare  2/2    11.5 s\n"
-			    "\n"
-			    "IF THIS FAILS NOW\n"
-			    "n1 (master)       n2 keeps quorum with 2 of 3 votes\n"
-			    "n2                n1 keeps quorum with 2 of 3 votes\n"
-			    "quorum disk       n1 and n2 keep quorum with 2 of 3 votes\n"
-			    "network           n1 or n2 keeps quorum with 2 of 3 votes\n");
+	assert_string_equal(
+		screen(SCREEN_WIDTH, false),
+		"Cluster rig would survive the next failure.\n"
+		"\n"
+		"NODE  QDISKD   DISK  COROSYNC  VOTE   SCORE  SINCE\n"
+		"n1    master   ok    member    yes    1/2    12.0 s\n"
+		"n2    running  ok    member    spare  2/2    11.5 s\n"
+		"\n"
+		"IF THIS FAILS NOW\n"
+		"n1 (master)       n2 keeps quorum with 2 of 3 votes\n"
+		"n2                n1 keeps quorum with 2 of 3 votes\n"
+		"quorum disk       n1 and n2 keep quorum with 2 of 3 votes\n"
+		"network           n1 or n2 keeps quorum with 2 of 3 votes\n"
+		"one node's disk   that node keeps quorum, and is evicted after 150 s\n");
 }
 
 TEST(status_shows_the_effect_of_the_next_failure, setup)
@@ -250,9 +252,8 @@ TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 	snapshot.outage = (struct status_outage){ .active = true, .since_ms = NOW_MS - 20000 };
 	assert_shows("would survive the next failure");
 	assert_shows("has been unavailable for 20.0 s; the cluster is in outage mode");
-	assert_shows("network           n1 or n2 keeps quorum with 2 of 3 votes, after a pause");
-	assert_shows(
-		"n1                n2 keeps quorum with 2 of 3 votes, after a pause for fencing");
+	assert_shows("network           n1 or n2 has no quorum until fencing");
+	assert_shows("n1                n2 has no quorum until fencing has succeeded");
 }
 
 /* ---- Each remedy fits its situation ---- */

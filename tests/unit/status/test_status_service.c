@@ -79,7 +79,8 @@ static void tools_agree(const char *verdict, bool safe)
 	is(state, snapshot.maintenance_s ? PLUGIN_OK : PLUGIN_WARNING);
 }
 
-/* Check the verdict in all its forms. `survived` lists the losses that the services survive. */
+/* Check the verdict in all its forms. `survived` lists the losses that the services survive, apart
+ * from that of one node's disk. */
 static void expect(const char *verdict, const char *survived)
 {
 	const bool safe = strcmp(verdict, SURVIVES) == 0;
@@ -92,7 +93,7 @@ static void expect(const char *verdict, const char *survived)
 	for (size_t i = 0; i < reply_count(losses); i++) {
 		json_object *loss = json_object_array_get_idx(losses, i);
 
-		if (reply_bool(loss, "survives"))
+		if (reply_bool(loss, "survives") && strcmp(reply_string(loss, "loss"), "path") != 0)
 			qd_text_add(found, sizeof(found), "%s ", reply_string(loss, "loss"));
 	}
 	is(reply_bool(r, "safe"), safe);
@@ -271,7 +272,7 @@ CASE(plugin_repeats_a_bad_verdict_during_a_maintenance_window, pair_without_pace
 
 /* ---- Outage mode ---- */
 
-#define PAUSE "after a pause for fencing"
+#define PAUSE "has no quorum until fencing has succeeded"
 
 static void ready(uint32_t count)
 {
@@ -301,12 +302,12 @@ static void last_two_of_three(void)
 
 CASE(pair_with_the_disk_needs_no_pause, NULL, ready(2), expect(SURVIVES, ALL), lacks(reply, PAUSE))
 CASE(pair_without_the_disk_survives_after_a_pause, pair_outage, expect(SURVIVES, ALL),
-     has(reply, "n1 or n2 keeps quorum with 2 of 3 votes, " PAUSE), lacks(reply, "freeze"),
-     cluster->freezes = false, expect(SURVIVES, ALL),
-     has(reply, PAUSE " (no-quorum-policy is not freeze)"))
+     has(reply, "n1 or n2 " PAUSE), lacks(reply, "freeze"), cluster->freezes = false,
+     expect("would INTERRUPT ALL SERVICES", ALL),
+     has(reply, PAUSE ", and ALL SERVICES STOP (no-quorum-policy is not freeze)"))
 CASE(pair_without_the_disk_loses_quorum_while_fencing_is_suspended, pair_outage,
      snapshot.suspension = STATUS_SUSPENDED_DISABLED, cluster->fencing_disabled = true,
-     expect(FAILS, "master disk "), has(reply, "would lose quorum if n1 or the network failed"))
+     expect(FAILS, "disk "), has(reply, "would lose quorum if n1 or n2 or the network failed"))
 CASE(node_in_standby_may_win_the_race_of_a_pair, pair_outage, cluster->nodes.standby = N1,
      expect(FAILS, "master disk "))
 CASE(pair_without_the_disk_is_not_expected_to_cast_the_vote, pair_outage,
@@ -324,8 +325,61 @@ TEST(last_of_a_pair_survives_the_disk_only_with_news_of_its_peer)
 }
 
 CASE(last_node_of_three_takes_over_after_a_pause, last_two_of_three, expect(SURVIVES, ALL),
-     has(reply, "n1 keeps quorum with 3 of 5 votes, " PAUSE))
+     has(reply, "n1 " PAUSE))
 CASE(last_two_of_three_need_outage_mode_to_survive_the_disk, last_two_of_three,
      snapshot.outage.possible = false, expect(FAILS, "master node network "), lacks(reply, PAUSE))
 CASE(minority_has_no_vote_without_the_disk, last_two_of_three, disk_fails_for_all(),
-     expect(FAILS, "master disk "))
+     expect(FAILS, "disk "))
+
+/* ---- Interruptions, and what limits a promise ---- */
+
+static void pair_serves_on_n1(void)
+{
+	ready(2);
+	cluster->nodes.serving = N1;
+	snapshot.delays = (struct check_delays){
+		.node_ms = 6600, .partition_ms = 7800, .race_ms = 6500, .path_ms = UINT64_MAX
+	};
+}
+
+static void pair_on_one_interface(void)
+{
+	pair_serves_on_n1();
+	(void)snprintf(snapshot.shared_interface, sizeof(snapshot.shared_interface), "eth0");
+}
+
+CASE(only_failures_that_hit_a_service_interrupt_it, pair_serves_on_n1, expect(SURVIVES, ALL),
+     has(reply, "\"n2 keeps quorum with 2 of 3 votes; services down about 7 s\""),
+     has(reply, "\"n1 keeps quorum with 2 of 3 votes\""),
+     has(reply, "\"n1 or n2 keeps quorum with 2 of 3 votes; services down about 8 s\""))
+CASE(node_with_a_service_is_the_worst_to_lose, trio, cluster->nodes.serving = N3,
+     snapshot.delays.node_ms = 7000, expect(SURVIVES, ALL),
+     has(reply, "\"n1 and n2 keep quorum with 4 of 5 votes; services down about 7 s\""))
+CASE(idle_peer_interrupts_the_services_of_a_node_without_the_disk, pair_serves_on_n1,
+     disk_fails_for_all(), cluster->freezes = false, expect("would INTERRUPT ALL SERVICES", ALL),
+     has(reply,
+	 "\"n1 " PAUSE
+	 ", and ALL SERVICES STOP (no-quorum-policy is not freeze); services down about 14 s\""))
+CASE(slow_disk_leaves_only_a_minimum, pair_serves_on_n1, snapshot.latencies.write.p99_us = 900000,
+     expect(SURVIVES, ALL), has(reply, "down at least 7 s (the disk is slow)"),
+     lacks(reply, "about 7 s"))
+CASE(election_suspends_the_verdict, pair_serves_on_n1, snapshot.master = 0,
+     expect("cannot be assessed: a master is being elected", ALL),
+     has(reply, "down at least 7 s (there is no master yet)"))
+CASE(error_of_the_check_suspends_the_verdict, pair,
+     strcpy(snapshot.check_error, "quorum is ignored"),
+     expect("cannot be assessed: 'qdisk-tool check' reports an error", ALL),
+     has(reply, "has found an error: quorum is ignored"), status_redact(&snapshot),
+     expect("cannot be assessed", ALL), lacks(reply, "quorum is ignored"))
+CASE(node_without_the_disk_is_fenced_only_with_a_path_timeout, pair_serves_on_n1,
+     expect(SURVIVES, ALL), has(reply, "that node keeps quorum, and is not fenced"),
+     snapshot.delays.path_ms = 150000, expect(SURVIVES, ALL),
+     has(reply, "that node keeps quorum, and is fenced after 150 s"))
+CASE(disk_on_the_interface_of_corosync_fails_with_the_network, pair_on_one_interface,
+     expect(SURVIVES, ALL),
+     has(reply, "n1 or n2 " PAUSE "; services down about 15 s; the quorum disk uses eth0 too\""),
+     snapshot.outage.possible = false, expect(SURVIVES, ALL),
+     has(reply, "except that of the switch"), has(reply, "so BOTH LOSE QUORUM if the switch fails"))
+CASE(fence_delay_endangers_only_a_race, pair_serves_on_n1, snapshot.pacemaker.device_delayed = true,
+     expect(SURVIVES, ALL), disk_fails_for_all(), expect(FAILS, "master node disk "),
+     has(reply, "may get both nodes fenced"), has(reply, "remove the delay"))

@@ -15,7 +15,7 @@ cluster_enter "$@"
 scenario_reset() { tap_done; exit 1; }	# each scenario continues the previous one
 property_set() { node_exec 2 crm_attribute --name "$1" --update "$2"; }
 suspended_because() { status_is "$1" "(.fencing_suspended // \"\") | contains(\"$2\")" true; }
-survived_losses_are() { status_is 1 '[.if_lost[] | select(.survives).loss] | join(" ")' "$1"; }
+survived_losses_are() { status_is 1 '[.if_lost[] | select(.survives and .loss != "path").loss] | join(" ")' "$1"; }
 
 file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival() {
 	cluster_join 1 2
