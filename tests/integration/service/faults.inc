@@ -42,14 +42,30 @@ expected_failure() {
 	esac
 }
 
-# loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or nothing.
+# loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or "none:" and the
+# reason. service.sh refuses to run while a fault is missing here.
 loss_of() {
 	case $1 in
-	cluster_traffic | standby | direct_cable) echo network ;;
-	cable | port | power | pause | corosync | pacemaker | failed_stop | request) echo node ;;
-	power_beside_standby | power_with_broken_bmc) echo node ;;
-	cable_with_disk | power_with_promotable) echo node ;;
-	back_end_switch_with_disk | cluster_traffic_with_promotable) echo network ;;
+	cable | cable_with_disk | cable_with_bridge | cable_with_silent_gateway | cluster_cable) echo node ;;
+	port | port_with_slow_agent | service_port | service_port_with_slow_agent) echo node ;;
+	service_port_with_gateway | service_port_with_management_gateway) echo node ;;
+	power | power_beside_standby | power_with_broken_bmc | power_with_promotable) echo node ;;
+	power_with_slow_disk | pause | quick_reboot) echo node ;;
+	corosync | pacemaker | controller | failed_stop | request) echo node ;;
+	cluster_traffic | cluster_traffic_with_gateway | cluster_traffic_with_priority) echo network ;;
+	cluster_traffic_with_promotable | standby | direct_cable | read_only_bmc) echo network ;;
+	one_way | one_way_with_udpu | boot_into_partition) echo network ;;
+	switch | switch_with_disk | back_end_switch_with_disk) echo network ;;
+	lost_disk) echo path ;;
+	power_and_bmc | no_bmc) echo "none: the predictions assume that a working fence device stays reachable" ;;
+	wrong_ranking) echo "none: the status doubts a fence device that fails its test, but this one still fences" ;;
+	short_pause | short_cable_with_disk | pause_in_maintenance | pause_without_fencing)
+		echo "none: the node returns by itself, and the predictions are for lasting failures" ;;
+	power_and_disk | power_after_disk_loss | second_power | power_after_rejoin | power_during_qdiskd_restart | \
+		request_with_hung_qdiskd | last_qdiskd_killed | last_qdiskd_restarted)
+		echo "none: it consists of two failures, and each prediction is for one" ;;
+	request_without_qdiskd) echo "none: the node that would be asked runs no qdiskd" ;;
+	rolling_reboot) echo "none: a planned shutdown is not a failure" ;;
 	esac
 }
 

@@ -15,7 +15,8 @@
 #	UNFENCED  1 if a node that the administrator asked to fence was not reset
 #	DOWNTIME  the seconds for which the client got no page
 #	STALLED   the seconds of that downtime in which the nodes had to wait for a CPU
-#	PREDICTION  'survives' or 'fails', as 'qdisk-tool status' said before the fault; otherwise '-'
+#	PREDICTION  what 'qdisk-tool status' said before the fault: 'fails', 'survives', or 'undisturbed'
+#	          if the node's failure would not even interrupt the service; '-' if nothing applies
 #	WHY       'true' or 'false': whether 'qdisk-tool why' agrees with the truth; '-' if there is
 #	          no quorum disk that it could read
 #
@@ -152,19 +153,25 @@ report() {	# SINCE
 	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1") $(stalled_s) $prediction"
 }
 
-# predict FAULT TARGET: print what a node that the fault does not hit expects.
+# predict FAULT TARGET: print what a node that the fault does not hit expects. This fails unless it
+# expects the loss of the service's node to interrupt the service, which it may take 30 s to learn.
 predict() {
-	local loss answer
+	local loss answer asked row
 	loss=$(loss_of "$1")
-	if [ "$kind" = none ] || [ -z "$loss" ]; then
+	if [ "$kind" = none ] || [[ $loss == none:* ]]; then
 		echo -
 		return
 	fi
 	[ "$loss:$2" != node:1 ] || loss=master
-	answer=$(qdisk_status "$(another_node "$2")" ".if_lost[] | select(.loss == \"$loss\") | .survives")
+	asked=$(another_node "$2") row=".if_lost[] | select(.loss == \"$loss\")"
+	if [ "$2" = "$home" ] && [[ $loss == node || $loss == master ]]; then
+		await 45 status_is "$asked" "$row | .down_s > 0 or (.what and (.survives | not))" true >&2 || return 1
+	fi
+	answer=$(qdisk_status "$asked" "$row | \"\\(.survives) \\(.node == $2 and .down_s == null)\"")
 	case $answer in
-	true) echo survives ;;
-	false) echo fails ;;
+	'true true') echo undisturbed ;;
+	'true false') echo survives ;;
+	false*) echo fails ;;
 	*) return 1 ;;
 	esac
 }

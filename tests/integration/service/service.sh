@@ -129,7 +129,9 @@ shortcomings() {
 	local ours without i
 	read -ra ours <<< "$(result "$1" "$2")"
 	read -ra without <<< "$(result none "$2")"
-	case ${ours[0]}:${ours[7]} in 1:survives | 0:fails) echo prediction ;; esac
+	case ${ours[0]}:${ours[2]}:${ours[7]} in
+	1:?:survives | 1:?:undisturbed | ?:1:undisturbed | 0:?:fails) echo prediction ;;
+	esac
 
 	# A service may run twice only if the administrator has switched fencing off.
 	[ "${2%%:*}" = pause_without_fencing ] || without[1]=0
@@ -175,6 +177,9 @@ explain() {	# KIND CASE
 	esac
 }
 
+for fault in $(compgen -A function fault_); do
+	[ -n "$(loss_of "${fault#fault_}")" ] || { echo "Bail out! loss_of in faults.inc lacks ${fault#fault_}"; exit 99; }
+done
 case ${1:-} in
 --list) all_cases; exit ;;
 all) mapfile -t cases < <(all_cases) ;;
