@@ -194,9 +194,12 @@ machine_boots() {
 	ip link set eth0 up
 	hostname "n$1"
 	cd "$root" && mkdir -p .host && pivot_root . .host || exit 1
+	# systemd makes all mounts shared only on a real host. Otherwise a service with its own mount
+	# namespace would keep a file system mounted that the node has unmounted.
 	# In a container, systemd takes the kernel command line from its own arguments.
 	# shellcheck disable=SC2046	# a list of words
-	exec chroot . /bin/sh -c 'umount -l /.host; exec env -i container=other PATH=/usr/sbin:/usr/bin /sbin/init "$@"' \
+	exec chroot . /bin/sh -c 'umount -l /.host; mount --make-rshared /
+		exec env -i container=other PATH=/usr/sbin:/usr/bin /sbin/init "$@"' \
 		init $(cat ".host$d/words" 2> /dev/null)
 }
 
