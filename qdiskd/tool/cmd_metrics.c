@@ -269,9 +269,10 @@ int cmd_metrics(const struct options *o)
 	static char reply[STATUS_REPLY_MAX + 1];
 	int asked = tool_ask(o->socket, "status", TIMEOUT_MS, reply, sizeof(reply)), rc;
 
-	if (asked < 0)
-		(void)fprintf(stderr, "qdisk-tool: %s: %s\n", o->socket, tool_ask_error(asked));
 	if (!o->textfile) {
+		if (asked < 0)
+			(void)fprintf(stderr, "qdisk-tool: %s: %s\n", o->socket,
+				      tool_ask_error(asked));
 		metrics_print(asked < 0 ? NULL : reply, stdout);
 		return asked < 0 ? TOOL_COROSYNC : TOOL_OK;
 	}

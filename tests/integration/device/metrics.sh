@@ -74,7 +74,8 @@ series_stay_the_same() {
 file_is_whole_and_readable() {
 	tool well --textfile "$dir/qdisk.prom" && grep -q '^ha_cluster_qdisk_up 1$' "$dir/qdisk.prom" &&
 		[ "$(stat -c %a "$dir/qdisk.prom")" = 644 ] &&
-		tool down --textfile "$dir/qdisk.prom" && grep -q '^ha_cluster_qdisk_up 0$' "$dir/qdisk.prom" &&
+		tool down --textfile "$dir/qdisk.prom" && [ ! -s "$dir/output" ] &&
+		grep -q '^ha_cluster_qdisk_up 0$' "$dir/qdisk.prom" &&
 		[ "$(echo "$dir"/qdisk.prom*)" = "$dir/qdisk.prom" ]
 }
 full_disk_leaves_the_old_file() {

@@ -146,6 +146,7 @@ enabled_node_returns() {
 }
 
 metrics_are_written() {
+	! machine 1 systemctl start qdisk-metrics.timer 2> /dev/null && ! machine 1 systemctl start qdisk-metrics 2> /dev/null || return 1
 	typed 1 'install -d -o daemon /var/lib/prometheus/node-exporter; systemctl start qdisk-metrics
 		runuser -u daemon grep ^ha_cluster_qdisk_up /var/lib/prometheus/node-exporter/qdisk.prom' && output_has ' 1$'
 }
