@@ -18,7 +18,8 @@ systemctl_install() {
 	mkdir "$RIG_ST/bin"
 	cat > "$RIG_ST/bin/systemctl" <<-END
 		#!/bin/sh
-		[ "\$1" = try-restart ] || exit 0
+		echo "\$*" >> $RIG_ST/\$(uname -n)/systemctl.log
+		[ "\$*" = "try-restart qdiskd.service" ] || exit 0
 		request=$RIG_ST/\$(uname -n)/restart
 		touch "\$request"
 		while [ -e "\$request" ]; do sleep 0.1; done
@@ -51,9 +52,11 @@ restarts() {
 	cluster_undisturbed "$since"
 }
 
-# declines REASON: the hook on node 1 must succeed without a restart, and say why and what to do.
+# declines REASON: the hook on node 1 must succeed without a restart, and say why and what to do. It
+# must restart the relay all the same.
 declines() {
 	: > "$RIG_ST/n1/hook.out"
+	: > "$RIG_ST/n1/systemctl.log"
 	hook_start 1 restart
 	await 60 hook_has_decided 1
 	if restart_requested 1; then rm "$RIG_ST/n1/restart" && return 1; fi
@@ -61,6 +64,7 @@ declines() {
 	sed 's/^/# /' "$RIG_ST/n1/hook.out"
 	grep -q "was not restarted.*$1" "$RIG_ST/n1/hook.out"
 	grep -q "systemctl restart" "$RIG_ST/n1/hook.out"
+	grep -qx "try-restart qdisk-relay.service" "$RIG_ST/n1/systemctl.log"
 }
 
 # conf_edit SED, conf_revert: edit node 1's file without a reload, and restore and reload it.
@@ -102,6 +106,15 @@ no_restart_with_a_watchdog() {
 	declines "a watchdog is configured"
 }
 
+removal_from_a_member_is_not_silent() {
+	hook_start 2 stop
+	hook_ends_with 2 0
+	grep -q "still configured with a quorum disk" "$RIG_ST/n2/hook.out"
+	! qdiskd_running 2 || qdiskd_stop 2
+	qdiskd_start 2
+	await "$RIG_MASTER_S" two_agree
+}
+
 sole_survivor_is_neither_restarted_nor_stopped() {
 	qdiskd_stop 1
 	conf_cluster > "$RIG_ST/n1/cluster.conf"
@@ -124,6 +137,7 @@ systemctl_install
 scenario cluster_starts
 scenario master_is_restarted_without_loss_of_quorum
 scenario all_nodes_are_restarted_at_once_without_loss_of_quorum
+scenario removal_from_a_member_is_not_silent
 scenario no_restart_if_the_installed_version_rejects_the_configuration
 scenario no_restart_if_the_disk_cannot_be_found
 scenario no_restart_during_a_change_of_disk
