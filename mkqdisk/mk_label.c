@@ -28,15 +28,16 @@ static enum answer question_ask(const struct mk_options *o)
 
 /*
  * Report how the device is in use. Return true if that forbids writing, as it does without --force.
+ * `advice` says what the user probably wants to do instead.
  */
-static bool use_forbids(const struct mk_options *o, const char *usage)
+static bool use_forbids(const struct mk_options *o, const char *usage, const char *advice)
 {
 	if (o->force)
 		return !mk_warn("%s: %s; continuing because of --force", o->device, usage);
 	return mk_warn("%s is in use: %s; nothing was written; check that it is the right "
-		       "device, and stop using it first. To destroy its contents while it is "
-		       "in use, add --force --overwrite",
-		       o->device, usage);
+		       "device. %s. To destroy its contents while it is in use, run mkqdisk "
+		       "with --force --overwrite",
+		       o->device, usage, advice);
 }
 
 static bool device_free_to_write(const struct mk_options *o, const struct discover_probe *p)
@@ -44,13 +45,17 @@ static bool device_free_to_write(const struct mk_options *o, const struct discov
 	char usage[MK_USE_MAX];
 	int heartbeats;
 
-	if (p->inode == 0 && mk_use_local(o, p, usage) && use_forbids(o, usage))
+	if (p->inode == 0 && mk_use_local(o, p, usage) &&
+	    use_forbids(o, usage, "If it is, stop using it first"))
 		return false;
 	heartbeats = mk_use_heartbeats(o, p, usage);
 	if (heartbeats < 0)
 		return !mk_warn("%s: cannot read the status blocks: %s", o->device,
 				device_error(-heartbeats));
-	return heartbeats == 0 || !use_forbids(o, usage);
+	return heartbeats == 0 ||
+	       !use_forbids(
+		       o, usage,
+		       "To bring a new or reinstalled node into that cluster, use 'qdisk-tool join'; see qdisk-admin(7), \"NODES\"");
 }
 
 /* No option overrides this check: a quorum disk on such a device allows two quorate partitions. */

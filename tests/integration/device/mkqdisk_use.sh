@@ -84,7 +84,8 @@ beating() {	# SECTOR INTERVAL_MS
 	local rc2=0
 	loop 1M "$1"
 	label "$dev" old && beater "$2" || return 1
-	refused "node 3 (beater) is writing heartbeats to it in state Running" && still old || rc2=1
+	refused "node 3 (beater) is writing heartbeats to it in state Running" &&
+		want_stderr_has "use 'qdisk-tool join'" && still old || rc2=1
 	beater_end
 	return $rc2
 }
