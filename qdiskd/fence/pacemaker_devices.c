@@ -19,9 +19,6 @@
 #define DEVICES_MAX 32u /* for one node; the runner has twice as many slots */
 #define POLL_MS	    20u
 
-/* A probe must have released its devices before corosync has a membership and fencing begins. */
-#define PROBE_TIMEOUT_MS 4000u
-
 /* The condition of a device, a level or a node. More is better. */
 enum health {
 	FAILS,
@@ -281,7 +278,9 @@ static bool query_poll(struct examination *x, struct device *device)
 		return true;
 	code = runner_job_finish(&x->s->runner, &device->job, limit_ms);
 	device->asked = false;
-	if (code == 0)
+	if (code == 0 && clock_now_ms() - device->job.start_ms > FENCE_PROBE_TIMEOUT_MS)
+		device_set(device, WORKS, "answers, the node is on, but " FENCE_TOO_SLOW_TO_PROBE);
+	else if (code == 0)
 		device_set(device, WORKS, "answers, the node is on");
 	else if (code == PACEMAKER_AGENT_FAILED)
 		device_set(
@@ -513,8 +512,9 @@ static enum fence_outcome probe_run(struct examination *x, bool may_log_in)
 
 enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in)
 {
-	struct examination *x = examination_new(s, s->task.node_id, s->task.name,
-						MIN(PROBE_TIMEOUT_MS, s->task.base_timeout_ms));
+	struct examination *x =
+		examination_new(s, s->task.node_id, s->task.name,
+				MIN(FENCE_PROBE_TIMEOUT_MS, s->task.base_timeout_ms));
 	const enum fence_outcome outcome =
 		x ? probe_run(x, may_log_in) : fence_probe_result(s, 0, FENCE_PROBE_NO_DEVICE);
 

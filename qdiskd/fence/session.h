@@ -292,6 +292,14 @@ bool fence_pacemaker_is_fencing(struct fence_session *s);
  * Each probe sends its findings as FENCE_MSG_RESULT. It returns FENCE_SUCCEEDED, or FENCE_UNDEFINED
  * if it is inconclusive. None of them changes anything. */
 
+/**
+ * The limit for a probe of Pacemaker's devices, which must have released them before corosync has a
+ * membership and fencing begins. The text is for a test in which a working device has taken longer.
+ */
+#define FENCE_PROBE_TIMEOUT_MS 4000u
+#define FENCE_TOO_SLOW_TO_PROBE \
+	"it needed more than 4 s: failovers will be slow, and in a partition only a ping can show that it is reachable"
+
 /** The findings of a probe of fence devices. */
 #define FENCE_PROBE_ANSWER    "the other node's fence device answers"
 #define FENCE_PROBE_PING      FENCE_PROBE_ANSWER " a ping"

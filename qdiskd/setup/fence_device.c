@@ -8,6 +8,7 @@
 #include "config/agent_args.h"
 #include "fence/session.h"
 #include "helper.h"
+#include "system/clock.h"
 
 /* ---- The device for the CIB ---- */
 
@@ -157,11 +158,14 @@ int helper_agent_test(char **args)
 	struct fence_session *s = session_get();
 	char error[RUNNER_TAIL + 1];
 	enum fence_status status;
+	uint64_t start_ms;
 
 	if (fence_agent_uses_keys(s, agent) && fence_agent_metadata(s, agent)->count > 0) {
 		puts("it was not tested, because reservation keys need a running cluster");
 		return 0;
 	}
+	(void)fence_agent_metadata(s, agent); /* it is cached, so only the request is timed */
+	start_ms = clock_now_ms();
 	status = fence_agent_status(s, agent, parameters, error);
 	if (status == FENCE_STATUS_FAILED)
 		helper_fail("%s", error);
@@ -170,6 +174,8 @@ int helper_agent_test(char **args)
 	else if (status == FENCE_STATUS_OFF &&
 		 fence_agent_effect(s, agent, parameters) != FENCE_EFFECT_STORAGE)
 		puts("it reports the node as OFF; if the node is running, check the parameters");
+	else if (clock_now_ms() - start_ms > FENCE_PROBE_TIMEOUT_MS)
+		puts("it responds, but " FENCE_TOO_SLOW_TO_PROBE);
 	else
 		puts("it responds");
 	return 0;

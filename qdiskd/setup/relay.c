@@ -304,7 +304,7 @@ static bool exchange(struct relay *r, struct message *request, uint32_t wait_ms)
 	}
 	fputs(r->server_left
 		      ? "qdisk-relay is not running; if the node is online, run there: systemctl start qdisk-relay\n"
-		      : "qdisk-relay does not respond; on that node, see: journalctl -u qdisk-relay\n",
+		      : "qdisk-relay does not respond; check that all nodes have the same corosync key, and see on that node: journalctl -u qdisk-relay\n",
 	      stderr);
 	return false;
 }

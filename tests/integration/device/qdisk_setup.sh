@@ -53,8 +53,8 @@ token() {
 	local file=$tmp/n1/etc/corosync/corosync.conf
 	fixture_reset
 	: > "$tmp/broken"
-	refuses "from 1000 to 99999" setup 1 "$dev" "${answers[@]}" --token 10s || return 1
-	setup 1 "$dev" "${answers[@]}" --token 10000 > /dev/null 2>&1
+	refuses "from 1000 to 99999" setup 1 "$dev" "${answers[@]}" --token 10 || return 1
+	setup 1 "$dev" "${answers[@]}" --token 10s > /dev/null 2>&1
 	grep -q 'token: 10000$' "$file" && grep -q '[^_]timeout: 20460$' "$file" || because "$(cat "$file")" || return 1
 	refuses "Resuming the interrupted setup" setup 1 "$dev" "${answers[@]}" --token 10000 &&
 		refuses "another token timeout" setup 1 "$dev" "${answers[@]}" --token 5000
@@ -118,6 +118,14 @@ killed() { # the join code becomes invalid, and the same command can be run agai
 	! wait "$first" && wait_for 20 node_is_gone && spare_is_empty && refuses "no cluster configuration was found on $dev" join 2 <<< "$code" || return 1
 	echo 1,2 > "$tmp/up"
 	setup 1 "$dev" > "$tmp/out" && output_has "All nodes have joined"
+}
+progress_is_shown() {
+	local answers=("${answers[@]}" --node "n3 10.99.0.3" --fence "n3 none") status=0
+	setup_begin || return 1
+	echo 1,3 > "$tmp/up"
+	wait_for 20 grep -qx 'Still waiting for n2 to join ...' "$tmp/first" || status=1
+	echo 1,2,3 > "$tmp/up"
+	wait "$first" && [ "$(grep -c 'Still waiting' "$tmp/first")" = 1 ] && return $status
 }
 killed_hard() { # the join bundle stays on the disk; the next run erases it even if all nodes are up
 	setup_begin || return 1
@@ -306,6 +314,12 @@ wrong_password_in_an_option() {
 	# A node often cannot reach its own BMC.
 	setup 1 "$dev" "${nodes[@]}" --fence "n1 fence_ipmilan password=wrong" --fence "n2 none" > "$tmp/out" && output_has "the test FAILED"
 }
+slow_device() {
+	fixture_reset
+	echo 1,2 > "$tmp/up"
+	setup 1 "$dev" "${nodes[@]}" --fence "n1 none" --fence "n2 fence_ipmilan password=slow" > "$tmp/out" &&
+		output_has "it responds, but it needed more than 4 s"
+}
 wrong_password_on_a_terminal() {
 	fixture_reset
 	echo 1,2 > "$tmp/up"
@@ -412,7 +426,7 @@ add_refused() {
 	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "corosync is not running on this node" add
 }
 
-plan 43
+plan 45
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -438,6 +452,7 @@ check join_refuses_a_mirror join_on_mirror
 check second_node_joins_with_only_the_join_code second_node
 check killed_setup_leaves_nothing_on_the_disk killed
 check setup_killed_hard_is_cleaned_up_by_the_next_one killed_hard
+check setup_names_the_nodes_that_it_still_waits_for progress_is_shown
 check unattended_setup_and_join_can_be_repeated unattended
 check dry_run_shows_two_links_and_changes_nothing dry_run_with_two_links
 check setup_resumes_after_services_failed_to_start services_fail
@@ -447,6 +462,7 @@ check password_in_a_fence_option_is_verbatim password_in_answers_file
 check password_typed_on_a_terminal_is_verbatim password_on_a_terminal
 check fence_scsi_gets_persistent_keys persistent_keys
 check setup_refuses_a_failing_fence_device_of_another_node wrong_password_in_an_option
+check setup_remarks_on_a_slow_fence_device slow_device
 check setup_asks_again_for_a_failing_fence_device wrong_password_on_a_terminal
 check setup_resumes_and_creates_no_device_before_the_join pacemaker_setup_resumes
 check setup_and_join_refuse_a_node_that_lacks_pacemaker pacemaker_is_missing

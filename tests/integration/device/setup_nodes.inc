@@ -34,14 +34,16 @@ cat > "$tmp/bin/stonith_admin" <<-'END'
 END
 chmod 755 "$tmp/bin"/*
 
-# The fence agents. They reject the password "wrong", and quote it. Except for fence_ipmilan, they
-# need unfencing, as fence_scsi does.
+# The fence agents. They reject the password "wrong", and quote it. With the password "slow", they
+# answer too late for a probe. Except for fence_ipmilan, they need unfencing, as fence_scsi does.
 mkdir "$tmp/sbin"
 cat > "$tmp/sbin/fence_x" <<-'END'
 	#!/bin/sh
 	case $0 in *ipmilan) unfence=0 ;; *) unfence=1 ;; esac
 	if [ $# = 0 ]; then
-		! grep -x password=wrong >&2
+		parameters=$(cat)
+		case $parameters in *password=slow*) sleep 4.1 ;; esac
+		! printf '%s\n' "$parameters" | grep -x password=wrong >&2
 		exit
 	fi
 	echo "<resource-agent name='x'><parameters><parameter name='plug'/></parameters><actions>

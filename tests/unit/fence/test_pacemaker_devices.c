@@ -24,12 +24,14 @@ static const char stonith_script[] =
 	"*--history*) echo \"<r>$(cat xml)</r>\";;\n"
 	"esac\n";
 
-/* A query exits with the status in the file "status-DEVICE", or with 0. "hang" never ends. */
+/* A query exits with the status in the file "status-DEVICE", or with 0. "hang" never ends, and "slow"
+ * succeeds too late for a probe. */
 static const char query_script[] = "#!/bin/sh\n"
 				   "cd \"${0%/*}\"\n"
 				   "echo \"query $*\" >>calls\n"
 				   "status=$(cat \"status-$1\") || exit 0\n"
 				   "[ $status != hang ] || exec sleep 600\n"
+				   "[ $status != slow ] || exec sleep 4.1\n"
 				   "exit $status\n";
 
 static bool node_runs;
@@ -123,6 +125,9 @@ TEST(devices_of_all_levels_are_asked_through_the_fencer, bmc_and_two_pdus)
 	lacks(calls(), "action=");
 }
 
+CASE(device_that_is_too_slow_for_a_probe_passes_with_a_remark, one_bmc,
+     file("status-bmc", 0644, "slow"), is(test(), FENCE_SUCCEEDED),
+     has(notes, "the node is on, but it needed more than 4 s"))
 CASE(broken_first_level_is_lost_redundancy, bmc_and_two_pdus, file("status-bmc", 0644, "1"),
      is(test(), FENCE_DEGRADED), has(notes, "bmc (fence_test) FAILS"),
      assert_string_equal(probe(), CAN_FENCE FENCE_PROBE_ANSWER))

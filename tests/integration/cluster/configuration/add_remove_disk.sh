@@ -66,8 +66,8 @@ services_follow() {
 
 # tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/output.
 tool_start() {
-	# shellcheck disable=SC2016 # expanded inside
-	node_exec 1 env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
+	# shellcheck disable=SC2016,SC2086 # expanded inside; $launcher is a list of words
+	node_exec 1 ${launcher:-} env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
 		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/output" 2>&1 &
 	tool_pid=$!
 }
@@ -182,8 +182,20 @@ add_rolls_back_when_interrupted() {
 	await 30 test -e "$RIG_ST/service"
 	node_exec 1 sh -c 'xargs kill < /run/tool.pid'
 	serving='' tool_ends 1
+	output_has 'add-disk was interrupted, and the previous configuration is active again'
+	refute grep 'look for the cause' "$RIG_ST/output"
 	files_are_unchanged
 	await 5 pair_has_no_device
+}
+
+# A terminal sends the signal of Ctrl-C to the whole process group, which includes pcs.
+ctrl_c_shows_no_traceback_of_pcs() {
+	manager_is pcs
+	echo 'quorum device interrupted' > "$RIG_ST/manager.fails"
+	launcher='setsid -w env --default-signal=INT' fails add-disk /dev/qlun --yes
+	output_has 'add-disk was interrupted, and the previous configuration is active again'
+	refute grep Traceback "$RIG_ST/output"
+	files_are_unchanged
 }
 
 add_with_crmsh_removes_expected_votes_and_corosync_restarts() {
@@ -407,6 +419,7 @@ add_with_pcs_removes_expected_votes() {
 	cib_create
 	add_succeeds
 	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} --force$' "$RIG_ST/manager.log"
+	refute grep 'valid model' "$RIG_ST/output"
 	refute grep outage_mode "$RIG_ST/n2/corosync.conf"	# the CIB has storage fencing
 }
 
@@ -479,10 +492,10 @@ add_freezes_only_with_pure_power_fencing_and_remove_undoes_it() {
 
 add_follows_a_remove() { succeeds add-disk /dev/qlun --yes --overwrite && vote_is_counted; }
 
-set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT
+set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT [TOKEN_WITH_UNIT]
 	local n
 	manager_is "$1"
-	succeeds set token="$2" --yes
+	succeeds set token="${4:-$2}" --yes
 	output_has 'sees no other node with different timings'
 	for n in 1 2; do
 		node_exec $n corosync-cmapctl runtime.config.totem. quorum.device. > "$RIG_ST/keys"
@@ -491,7 +504,7 @@ set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT
 	done
 }
 set_is_distributed_by_crmsh_and_pcs() {
-	set_is_distributed_by crm 6000 12400
+	set_is_distributed_by crm 6000 12400 6s
 	set_is_distributed_by pcs 3000 6200
 }
 
@@ -556,6 +569,26 @@ proxmox_keeps_the_change_of_another_program() {	# LOCK
 	await 20 both_have 'config_version: 20'
 }
 
+# The procedure of qdisk-setup(7) for a node whose peer and NAS are down. "pvecm expected" runs
+# corosync-quorumtool -e.
+proxmox_survivor_is_made_quorate_and_returns() {
+	qdiskd_stop 1 2
+	corosync_stop 2
+	await 20 refute node_exec 1 touch /etc/pve/written 2> /dev/null
+	node_exec 1 corosync-quorumtool -e 1
+	refute nodes_quorate 1
+	node_exec 1 corosync-cmapctl -s quorum.device.votes u32 0
+	node_exec 1 corosync-quorumtool -e 1
+	await 20 node_exec 1 touch /etc/pve/written 2> /dev/null
+	cluster_join 2
+	await 20 nodes_quorate 1,2
+	node_exec 1 corosync-cfgtool -R > /dev/null
+	qdiskd_start 1
+	await 60 two_agree
+	await 20 vote_is_counted
+	[ "$(quorumtool_value 1 'Expected votes')" = 3 ]
+}
+
 # tests/system/machines/proxmox.sh has the other commands, with the real ssh and systemd.
 proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	local lock=$RIG_ST/pve/priv/lock/file-corosync_conf
@@ -582,6 +615,7 @@ proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	fails set 'exec_router=ping -c1 router' --yes
 	output_has 'reads only one word'
 	proxmox_keeps_the_change_of_another_program "$lock"
+	proxmox_survivor_is_made_quorate_and_returns
 	primitive power stonith:fence_ipmilan | cib_write	# elsewhere, this would allow two_node
 	succeeds remove-disk --yes
 	output_has 'does not get two_node, because Proxmox VE'
@@ -605,6 +639,7 @@ scenario add_on_a_terminal_asks_once
 scenario add_rolls_back_when_a_command_fails
 scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
 scenario add_rolls_back_when_interrupted
+scenario ctrl_c_shows_no_traceback_of_pcs
 scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
 scenario status_reports_device_that_corosync_has_disabled
 scenario status_reports_two_node_beside_the_device

@@ -151,6 +151,16 @@ steps_are_printed_unless_every_node_has_a_relay() {
 	await 30 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
 }
 
+# The key is replaced as qdisk-admin(7) describes, and a command is run while the keys differ.
+key_is_replaced() {
+	node_exec 1 corosync-keygen > /dev/null
+	tool 1 1 set reboot=0 --yes
+	output_has 'n2: .*same corosync key'
+	node_exec 1 cat /etc/corosync/authkey | node_exec 2 tee /etc/corosync/authkey > /dev/null
+	node_exec 1 corosync-cfgtool -R > /dev/null
+	await 30 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
+}
+
 replacement_is_reverted_if_a_node_lacks_the_new_disk() {
 	local before
 	before=$(files)
@@ -256,6 +266,7 @@ harmless commands_do_not_overlap
 harmless revert_is_not_claimed_for_a_file_that_was_edited_meanwhile
 harmless revert_is_not_claimed_for_the_edits_of_a_killed_command
 harmless steps_are_printed_unless_every_node_has_a_relay
+harmless key_is_replaced
 harmless replacement_is_reverted_if_a_node_lacks_the_new_disk
 harmless disk_is_replaced
 harmless node_that_never_joins_can_be_removed
