@@ -2,6 +2,7 @@
 /* Start the helpers that probe this node's surroundings, and pass on their results. See probe.h. */
 #include "probe.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -11,6 +12,7 @@
 #include "clock.h"
 #include "context.h"
 #include "daemon.h"
+#include "events.h"
 #include "monitor_fence.h"
 #include "system/log.h"
 
@@ -32,14 +34,19 @@ static void results_add(struct daemon *d, uint32_t flags)
 
 static void on_message(void *arg, enum fence_msg kind, const char *text)
 {
-	char *finding;
+	struct daemon *d = arg;
+	char *finding, line[EVENT_TEXT_LEN];
+	uint32_t flags;
 
 	if (kind != FENCE_MSG_RESULT) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
-	results_add(arg, (uint32_t)strtoul(text, &finding, 10));
-	log_line(LOG_NOTICE, "probe result:%s", finding);
+	flags = (uint32_t)strtoul(text, &finding, 10);
+	results_add(d, flags);
+	(void)snprintf(line, sizeof(line), "probe result:%s", finding);
+	event_emit(d, LOG_NOTICE, flags & QD_EXT_NO_CARRIER ? "link-lost" : NULL, d->params.node_id,
+		   line);
 }
 
 /* The probe of the fence device may report twice, and its later result replaces the earlier one. */

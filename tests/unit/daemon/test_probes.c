@@ -25,6 +25,11 @@ const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
 	return "n2";
 }
 
+void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
+{
+	(void)daemon, (void)level, (void)name, (void)node, (void)text;
+}
+
 bool fence_busy(const struct fence *f, uint32_t node_id)
 {
 	(void)f, (void)node_id;
