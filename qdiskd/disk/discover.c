@@ -131,7 +131,7 @@ static void *shared_new(size_t size)
 /* ---- One device ---- */
 
 /* Run `fn` in a child. Returns 0 if the child exited before the deadline, or a negative errno. */
-static int run_in_child(child_fn *fn, const void *arg)
+static int run_in_child(child_fn *fn, const void *arg, int deadline_ms)
 {
 	struct child_set *set = malloc(sizeof(*set));
 	int error = set ? child_set_open(set) : -ENOMEM;
@@ -139,19 +139,19 @@ static int run_in_child(child_fn *fn, const void *arg)
 	if (error == 0)
 		error = child_set_spawn(set, fn, arg);
 	if (error == 0)
-		error = child_set_wait(set, DISCOVER_DEADLINE_MS);
+		error = child_set_wait(set, deadline_ms);
 	if (set)
 		child_set_close(set);
 	free(set);
 	return error;
 }
 
-static int probe_one(struct probe_request q, struct discover_probe *ret_probe)
+static int probe_one(struct probe_request q, int deadline_ms, struct discover_probe *ret_probe)
 {
 	int error;
 
 	q.answer = shared_new(sizeof(*q.answer));
-	error = q.answer ? run_in_child(probe_child, &q) : -ENOMEM;
+	error = q.answer ? run_in_child(probe_child, &q, deadline_ms) : -ENOMEM;
 	if (q.answer && q.answer->given)
 		probe_copy_checked(q.answer, ret_probe);
 	else if (error == 0 || error == -ETIMEDOUT)
@@ -163,12 +163,14 @@ static int probe_one(struct probe_request q, struct discover_probe *ret_probe)
 
 int discover_probe(const char *path, struct discover_probe *ret_probe)
 {
-	return probe_one((struct probe_request){ .path = path, .content = true }, ret_probe);
+	return probe_one((struct probe_request){ .path = path, .content = true },
+			 DISCOVER_DEADLINE_MS, ret_probe);
 }
 
-int discover_probe_label(const char *path, struct discover_probe *ret_probe)
+int discover_probe_label(const char *path, int deadline_ms, struct discover_probe *ret_probe)
 {
-	return probe_one((struct probe_request){ .path = path, .label_only = true }, ret_probe);
+	return probe_one((struct probe_request){ .path = path, .label_only = true }, deadline_ms,
+			 ret_probe);
 }
 
 struct extent {
@@ -192,7 +194,8 @@ static void read_child(int fd, const void *arg)
 	memcpy(x->bytes + x->size, &error, sizeof(error));
 }
 
-int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size)
+int discover_read_within(const char *path, int deadline_ms, uint64_t offset, void *ret_bytes,
+			 size_t size)
 {
 	struct extent x = { .path = path,
 			    .offset = offset,
@@ -203,13 +206,18 @@ int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t siz
 	if (!x.bytes)
 		return -ENOMEM;
 	memcpy(x.bytes + size, &error, sizeof(error)); /* the result if the child dies early */
-	error = run_in_child(read_child, &x);
+	error = run_in_child(read_child, &x, deadline_ms);
 	if (error == 0)
 		memcpy(&error, x.bytes + size, sizeof(error));
 	if (error == 0)
 		memcpy(ret_bytes, x.bytes, size);
 	(void)munmap(x.bytes, size + sizeof(int));
 	return error;
+}
+
+int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size)
+{
+	return discover_read_within(path, DISCOVER_DEADLINE_MS, offset, ret_bytes, size);
 }
 
 /* ---- Candidates ---- */

@@ -143,9 +143,10 @@ int discover_probe(const char *path, struct discover_probe *ret_probe);
 
 /**
  * Like discover_probe(), but leave ret_probe->content empty. This is for callers that only read the
- * disk. It succeeds on a disk that is too slow for the many reads of libblkid.
+ * disk. It succeeds on a disk that is too slow for the many reads of libblkid. Blocks for at most
+ * `deadline_ms`.
  */
-int discover_probe_label(const char *path, struct discover_probe *ret_probe);
+int discover_probe_label(const char *path, int deadline_ms, struct discover_probe *ret_probe);
 
 /**
  * Explain why a device cannot be a quorum disk. `probe->error` must not be 0. The text is one line,
@@ -161,6 +162,10 @@ void discover_probe_text(const char *path, const struct discover_probe *probe, c
  * @return 0, -ETIMEDOUT, or another negative errno, such as from device_open() or device_read()
  */
 int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size);
+
+/** Like discover_read(), but block for at most `deadline_ms`. */
+int discover_read_within(const char *path, int deadline_ms, uint64_t offset, void *ret_bytes,
+			 size_t size);
 
 /** Get the name, such as "dm-3", of a device stacked on this one. Returns false if none is. */
 bool discover_holder(const struct discover_roots *roots, dev_t rdev, char *ret_name, size_t size);

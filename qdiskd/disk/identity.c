@@ -429,7 +429,7 @@ bool disk_identity_unreachable(int error, const struct disk_identity *known,
 	/* No device has the label. If the remembered one can be read, it has lost its label. */
 	if (!discover_by_id(NULL, known->wwid, path))
 		return true;
-	if (discover_probe_label(path, &probe) != 0)
+	if (discover_probe_label(path, DISCOVER_DEADLINE_MS, &probe) != 0)
 		return false;
 	if (probe.error != 0)
 		return probe_unreachable(&probe);

@@ -106,10 +106,25 @@ static bool is_effect_of_score(const struct timeline_event *e)
 	       e->data.detail.reason == QD_EVENT_REASON(QD_REASON_OUTRANKED);
 }
 
+/*
+ * Return true if this is a late request whose return is missing only because the node died before it
+ * could log that. On a slow disk, the event log lags behind the heartbeats.
+ */
+static bool is_hang_before_death(const struct incident *i, const struct cause *c)
+{
+	const struct timeline_event *hang = c->event,
+				    *last = incident_event(i, hang->data.node, "last-heartbeat ");
+
+	return event_is(hang, "disk-hangs ") && !c->end_ms && last &&
+	       last == incident_event(i, hang->data.node, SILENCE REMOVAL) &&
+	       !incident_event(i, hang->data.node, "disk-lost ") &&
+	       (last->at_ms > hang->at_ms || (hang->conditions & HAS_SLOW_DISK));
+}
+
 /* Return true if the node suffered something during the fault that such a fault can cause. */
 static bool did_harm(const struct incident *i, const struct cause *c)
 {
-	if (c->kind == CAUSE_DISK_SLOW)
+	if (c->kind == CAUSE_DISK_SLOW || is_hang_before_death(i, c))
 		return false;
 	if (c->kind == CAUSE_DISK_SPLIT ||
 	    (c->kind == CAUSE_COROSYNC && c->event->data.detail.reason != QD_COROSYNC_STALLED))
@@ -220,6 +235,22 @@ static bool ran_when_it_left(const struct incident *i, const struct timeline_eve
 	return node_state_at(i->timeline, id, e->at_ms - HEARTBEAT_PRECISION_MS) & QUORUM_STATE;
 }
 
+/* Return the nodes whose probes found no carrier in the separation that `split` reports. */
+static qd_mask nodes_without_link(const struct incident *i, const struct timeline_event *split)
+{
+	qd_mask nodes = 0;
+
+	/* The probes start before corosync reports the split, and so before the incident begins. */
+	for (const struct timeline_event *e = i->timeline->event;
+	     e <= &i->timeline->event[i->last] && e->at_ms < split->at_ms + PARTITION_MS; e++) {
+		if (event_is(e, "link-lost ") && e->at_ms + PARTITION_MS > split->at_ms)
+			nodes |= qd_bit(e->data.node);
+		else if (e < split && (e->joined || event_is(e, "started ")))
+			nodes &= ~qd_bit(e->data.writer);
+	}
+	return nodes;
+}
+
 /* Find a membership change that separated running nodes. `excused` left for a known reason. */
 static struct cause partition(const struct incident *i, qd_mask excused)
 {
@@ -244,6 +275,8 @@ static struct cause partition(const struct incident *i, qd_mask excused)
 			c.event = c.event ? c.event : e;
 		}
 	}
+	c.unlinked = c.event ? nodes_without_link(i, c.event) & c.nodes : 0;
+	c.guess = c.guess && !c.unlinked;
 	return c;
 }
 
@@ -273,6 +306,7 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 	const struct timeline_event *verdict = incident_event(i, id, VERDICT),
 				    *silence = incident_event(i, id, SILENCE);
 	const bool outage = nodes_with(all, CAUSE_DISK_OUTAGE);
+	const bool lost_earlier = qd_has(incident_lost_earlier(i), id);
 
 	/* A partition explains that a node is fenced, but not that it fails. Pacemaker fences without
 	 * telling qdiskd, which finds the node dead first and learns of the fencing afterward. */
@@ -285,6 +319,15 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 	if (incident_event(i, id, "stopping "))
 		return silence ? silence : verdict;
 	for_each_event (e, i) {
+		/* The removal of a node that an earlier incident has lost is no further loss. */
+		if (lost_earlier && !qd_has(e->left, id))
+			continue;
+
+		/* The end of the heartbeats dates a failure better than the later membership does. */
+		if (qd_has(e->left, id) && !outage && !lost_earlier && silence &&
+		    timeline_event_start_ms(silence) < e->at_ms)
+			return silence;
+
 		/* Heartbeats that end during a disk outage reveal nothing about the node. */
 		if (qd_has(event_losses(e), id) && !(outage && event_is(e, SILENCE)))
 			return e;

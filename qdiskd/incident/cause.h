@@ -32,6 +32,7 @@ struct cause {
 	enum cause_kind kind;
 	bool guess; /* the records suggest this cause, but do not establish it */
 	qd_mask nodes;
+	qd_mask unlinked; /* in a partition, the nodes that found no carrier on any corosync link */
 	const struct timeline_event *event; /* the evidence; its start is the time of the cause */
 	uint64_t end_ms;		    /* when the condition ended; 0 if no end is recorded */
 };

@@ -57,7 +57,7 @@ int tool_area_read(const char *where, struct tool_area *ret)
 		rc = label_find(where, ret->path);
 	if (rc != TOOL_OK)
 		return rc;
-	rc = discover_probe_label(ret->path, &probe);
+	rc = discover_probe_label(ret->path, TOOL_READ_DEADLINE_MS, &probe);
 	if (rc != 0 || probe.error)
 		return failed(ret->path, rc ? rc : probe.error);
 	if (probe.corruption != QD_CORRUPT_NONE)
@@ -70,7 +70,7 @@ int tool_area_read(const char *where, struct tool_area *ret)
 	ret->bytes = aligned_alloc(QD_SLOT_BYTES, size);
 	if (!ret->bytes)
 		return tool_error(TOOL_DEVICE, "%s: %s", ret->path, "out of memory");
-	rc = discover_read(ret->path, 0, ret->bytes, size);
+	rc = discover_read_within(ret->path, TOOL_READ_DEADLINE_MS, 0, ret->bytes, size);
 	return rc == 0 ? TOOL_OK : failed(ret->path, rc);
 }
 

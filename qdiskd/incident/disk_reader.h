@@ -5,6 +5,9 @@
 
 #include "qd_config.h"
 
+/** How long each read may take. A slow disk is a common reason to ask for an explanation. */
+#define TOOL_READ_DEADLINE_MS 10000
+
 /** A copy of the beginning of a quorum disk. */
 struct tool_area {
 	char path[QD_PATH_LEN];

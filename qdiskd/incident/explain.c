@@ -9,8 +9,9 @@
 #include "client/text.h"
 #include "system/host.h"
 
-#define MARGIN_MS   2000u
-#define SPANS_SHOWN 12u
+#define MARGIN_MS 2000u
+#define RECENT_MS \
+	4000u /* the heartbeats on the disk may not cover this last part of the past yet */
 
 /* These macros use the variables `text` and `i`. Their results last until the end of the block. */
 #define ADD(...)     qd_text_add(text, INCIDENT_TEXT_LEN, __VA_ARGS__)
@@ -19,11 +20,13 @@
 #define TIME(at_ms)  time_text(i, at_ms, (char[TOOL_TIME_LEN]){ 0 })
 #define START(event) TIME(timeline_event_start_ms(event))
 
+#define FENCING "node-fenced fencing-failed self-fenced "
+
 /* Each title is followed by the names of the nodes. */
 static const struct {
 	const char *name, *title;
 } kinds[] = {
-	[CAUSE_UNKNOWN] = { "unknown", "A failure of unknown cause affected" },
+	[CAUSE_UNKNOWN] = { "unknown", "A failure affected" },
 	[CAUSE_BLACKOUT] = { "blackout", "Heartbeats ended without a clean stop on" },
 	[CAUSE_PARTITION] = { "partition", "The corosync membership split among" },
 	[CAUSE_DISK_OUTAGE] = { "disk-outage", "The quorum disk was unavailable to" },
@@ -85,18 +88,45 @@ static qd_mask fenced_nodes(const struct incident *i)
 	return nodes;
 }
 
-void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+/*
+ * Return the cause that the administrator must deal with first: a disk outage whose end is not
+ * recorded, and otherwise the cause with which the incident began.
+ */
+static const struct cause *main_cause(const struct causes *all)
 {
-	const qd_mask fenced = fenced_nodes(i);
+	for (const struct cause *c = all->cause; c < all->cause + all->count; c++) {
+		if (c->kind == CAUSE_DISK_OUTAGE && !c->end_ms)
+			return c;
+	}
+	return all->cause;
+}
+
+/* Return true if the incident has a fencing, or an attempt at one, that did not precede `c`. */
+static bool fencing_follows(const struct incident *i, const struct cause *c)
+{
+	for_each_event (e, i) {
+		if (event_is(e, FENCING) && e->at_ms >= timeline_event_start_ms(c->event))
+			return true;
+	}
+	return false;
+}
+
+uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+{
+	const qd_mask newly_fenced = fenced_nodes(i) & ~incident_lost_earlier(i);
+	const qd_mask fenced = newly_fenced ? newly_fenced : fenced_nodes(i);
 	const qd_mask failed = incident_nodes(i, "fencing-failed "),
 		      reset = incident_nodes(i, "self-fenced ");
+	const struct cause *c;
 	struct causes all;
 
 	text[0] = '\0';
 	causes_find(i, &all);
-	if (all.cause[0].kind == CAUSE_BLACKOUT || !(fenced | failed | reset)) {
-		ADD("%s %s", kinds[all.cause[0].kind].title, NAMES(all.cause[0].nodes));
-		return;
+	c = main_cause(&all);
+	if (c->kind == CAUSE_BLACKOUT || !(fenced | failed | reset) ||
+	    (c->kind == CAUSE_DISK_OUTAGE && !fencing_follows(i, c))) {
+		ADD("%s %s", kinds[c->kind].title, NAMES(c->nodes));
+		return c == all.cause ? i->from_ms : timeline_event_start_ms(c->event);
 	}
 	if (fenced)
 		ADD("%s %s fenced", NAMES(fenced), fenced & (fenced - 1) ? "were" : "was");
@@ -106,59 +136,44 @@ void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		ADD("%s self-fenced", NAMES(reset));
 	if (all.cause[0].kind == CAUSE_DISK_OUTAGE)
 		ADD(" after the quorum disk became unavailable");
+	return i->from_ms;
 }
 
 /* ---- The causes ---- */
-
-static void add_period(const struct incident *i, const struct cause *c, char *text)
-{
-	if (c->end_ms)
-		ADD(" from %s to %s.", START(c->event), TIME(c->end_ms));
-	else
-		ADD(" from %s; no recovery is recorded.", START(c->event));
-}
 
 static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
 {
 	const struct timeline_event *e = c->event;
 	const char *name = NAMES(c->nodes);
 
-	if (e->left & c->nodes) {
-		ADD("%s left the corosync membership of %s at %s. The records do not show whether the node or the network failed.",
-		    name, NAME(e->data.writer), TIME(e->at_ms));
-	} else if (event_is(e, SILENCE)) {
-		ADD("The heartbeats of %s stopped %s %s, and no reason is recorded. A power failure, a crash, a paused machine, a reset that qdiskd was not told about and a lost storage path can all look like this.",
+	ADD(" Unknown:");
+	if (e->left & c->nodes)
+		ADD(" %s left the corosync membership at %s; the node or the network failed.", name,
+		    TIME(e->at_ms));
+	else if (event_is(e, SILENCE))
+		ADD(" the heartbeats of %s stopped %s %s, as after a power failure, a crash, a reset or the loss of its storage path.",
 		    name, event_is(e, "node-timed-out ") ? "before" : "at about", START(e));
-	} else if (e->unclean_start) {
-		ADD("qdiskd started on %s at %s, and no record shows when or how its previous run ended.",
+	else if (e->unclean_start)
+		ADD(" qdiskd started on %s at %s, with no record of how its previous run ended.",
 		    name, TIME(e->at_ms));
-	} else {
-		ADD("The first record about %s is from %s: \"%s\".", name, TIME(e->at_ms),
+	else
+		ADD(" the first record about %s, at %s, is \"%s\".", name, TIME(e->at_ms),
 		    e->data.text);
-	}
-	ADD(" Read the journal of %s (`journalctl -b -1 -e` if it has rebooted) and %s.", name,
-	    host_is_proxmox() ? "the log of the HA manager (`journalctl -u pve-ha-crm`)"
-			      : "Pacemaker's fencing history (`stonith_admin --history '*'`)");
-}
-
-static void explain_blackout(const struct incident *i, const struct cause *c, char *text)
-{
-	ADD("All nodes lost power, or lost the quorum disk and could not record it. The records of %s end %s %s without a clean stop, and no node saw another one fail. Read each node's journal (`journalctl -b -1 -e` if it has rebooted).",
-	    NAMES(c->nodes), c->event->unclean_start ? "at an unknown time before" : "at about",
-	    START(c->event));
 }
 
 static void explain_partition(const struct incident *i, const struct cause *c, char *text)
 {
 	const qd_mask side = c->event->data.members;
 
-	ADD("A network partition separated %s from %s. corosync reported it at %s. ", NAMES(side),
-	    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
-	if (c->guess)
-		ADD("Only one side recorded the split, but the other was still writing heartbeats.");
+	if (c->unlinked)
+		ADD(" %s lost the network link (no carrier); corosync split at %s.",
+		    NAMES(c->unlinked), TIME(c->event->at_ms));
+	else if (c->guess)
+		ADD(" %s left the corosync membership at %s while still writing heartbeats, as after a network failure.",
+		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
 	else
-		ADD("Both sides were running and recorded the split.");
-	ADD(" Check the cables, switches and firewalls, and run `corosync-cfgtool -s`.");
+		ADD(" A network partition separated %s from %s at %s.", NAMES(side),
+		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
 }
 
 /* Return true if one of the nodes lost another member while it lacked the disk, and that member was
@@ -176,20 +191,15 @@ static bool lost_network_too(const struct incident *i, qd_mask nodes)
 	return (lost & lost_by) != 0;
 }
 
-static void explain_disk(const struct incident *i, const struct cause *c, char *text)
+static void explain_condition(const struct incident *i, const struct cause *c, char *text)
 {
-	ADD("%s %s", kinds[c->kind].title, NAMES(c->nodes));
-	add_period(i, c, text);
-	if (c->kind == CAUSE_DISK_OUTAGE)
-		ADD(" All members were affected.");
-	if (c->kind == CAUSE_DISK_SPLIT)
-		ADD(" Check whether the storage has split, or whether a path leads to a copy.");
-	else if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
-		ADD(" The cluster network failed for that node too. Check first whether one cable, network adapter or switch carries both.");
-	else if (i->timeline->storage == STORAGE_FILE)
-		ADD(" Check the NFS server, the network to it and the kernel log (`journalctl -k`).");
+	ADD(" %s %s from %s", kinds[c->kind].title, NAMES(c->nodes), START(c->event));
+	if (c->end_ms)
+		ADD(" to %s.", TIME(c->end_ms));
 	else
-		ADD(" Check the storage, the paths to it and the kernel log (`journalctl -k`).");
+		ADD("; no recovery is recorded.");
+	if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
+		ADD(" Its cluster network failed too.");
 }
 
 static void explain_request(const struct incident *i, const struct cause *c, char *text)
@@ -197,13 +207,11 @@ static void explain_request(const struct incident *i, const struct cause *c, cha
 	const struct timeline_event *e = c->event;
 
 	if (event_is(e, "fence-requested "))
-		ADD("Pacemaker, or another caller of fence_qdisk, asked %s to fence %s",
-		    NAME(e->data.writer), NAMES(c->nodes));
+		ADD(" Pacemaker, or another caller of fence_qdisk, asked %s to fence",
+		    NAME(e->data.writer));
 	else
-		ADD("fence_node or fence_qdisk on %s reported that it had fenced %s",
-		    NAME(e->data.writer), NAMES(c->nodes));
-	ADD(" at %s, while that node was still a corosync member. qdiskd is not told the reason; see `stonith_admin --history '*'` and Pacemaker's log.",
-	    TIME(e->at_ms));
+		ADD(" fence_node or fence_qdisk on %s fenced", NAME(e->data.writer));
+	ADD(" the member %s at %s.", NAMES(c->nodes), TIME(e->at_ms));
 }
 
 static void explain_heuristic(const struct incident *i, const struct cause *c, char *text)
@@ -211,23 +219,20 @@ static void explain_heuristic(const struct incident *i, const struct cause *c, c
 	const struct qd_eventlog_event *e = &c->event->data;
 
 	/* The offset comes from the disk, and must not lead past the end of the text. */
-	ADD("The heuristic \"%.*s\" failed on %s at %s. Run it on that node to find out why.",
-	    e->detail.command_length, e->text + strnlen(e->text, e->detail.command_offset),
-	    NAMES(c->nodes), START(c->event));
+	ADD(" The heuristic \"%.*s\" failed on %s at %s.", e->detail.command_length,
+	    e->text + strnlen(e->text, e->detail.command_offset), NAMES(c->nodes), START(c->event));
 }
 
 static void explain_cause(const struct incident *i, const struct cause *c, char *text)
 {
-	if (c->kind == CAUSE_UNKNOWN)
-		ADD("Cause unknown: ");
-	else
-		ADD("Cause (%s): ", c->guess ? "a guess" : "recorded");
 	switch (c->kind) {
 	case CAUSE_UNKNOWN:
 		explain_unknown(i, c, text);
 		break;
 	case CAUSE_BLACKOUT:
-		explain_blackout(i, c, text);
+		ADD(" Unknown: the records of all nodes end %s %s, as after a power failure or a disk outage.",
+		    c->event->unclean_start ? "at an unknown time before" : "at about",
+		    START(c->event));
 		break;
 	case CAUSE_PARTITION:
 		explain_partition(i, c, text);
@@ -236,7 +241,9 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 	case CAUSE_DISK_ACCESS:
 	case CAUSE_DISK_SLOW:
 	case CAUSE_DISK_SPLIT:
-		explain_disk(i, c, text);
+	case CAUSE_STALL:
+	case CAUSE_COROSYNC:
+		explain_condition(i, c, text);
 		break;
 	case CAUSE_FENCE_REQUEST:
 		explain_request(i, c, text);
@@ -244,75 +251,14 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 	case CAUSE_HEURISTIC:
 		explain_heuristic(i, c, text);
 		break;
-	case CAUSE_STALL:
-	case CAUSE_COROSYNC:
-		ADD("%s %s", kinds[c->kind].title, NAMES(c->nodes));
-		add_period(i, c, text);
-		ADD(c->kind == CAUSE_STALL ? " Check whether that machine was paused or overloaded."
-					   : " Run `journalctl -u corosync` on that node.");
-		break;
 	case CAUSE_STOP:
 	case CAUSE_CLUSTER_STOP:
-		ADD("qdiskd was stopped cleanly on %s, beginning at %s.", NAMES(c->nodes),
-		    START(c->event));
+		ADD(" qdiskd was stopped cleanly on %s at %s.", NAMES(c->nodes), START(c->event));
 		break;
 	}
-	ADD("\n");
 }
 
-/* ---- The consequences ---- */
-
-static void describe_fencing(const struct incident *i, const struct timeline_event *e, char *text)
-{
-	const char *writer = NAME(e->data.writer), *node = NAME(e->data.node), *at = TIME(e->at_ms);
-
-	if (event_is(e, "fence-confirmed "))
-		ADD("At %s, an administrator on %s confirmed that %s was powered off. ", at, writer,
-		    node);
-	else if (event_is(e, "fencing-failed "))
-		ADD("At %s, an attempt by %s to fence %s failed. ", at, writer, node);
-	else if (event_is(e, "node-evicted "))
-		ADD("At %s, %s evicted %s. ", at, writer, node);
-	else if (is_real_fencing(i, e))
-		ADD("At %s, %s recorded %s as %s. ", at, writer, node,
-		    e->data.detail.reason == QD_FENCED_FABRIC ? "cut off from shared storage"
-							      : "fenced");
-}
-
-static void describe_action(const struct incident *i, const struct timeline_event *e, char *text)
-{
-	const char *node = NAME(e->data.node), *at = TIME(e->at_ms);
-
-	if (event_is(e, "self-fenced "))
-		ADD("At %s, %s self-fenced (\"%s\"). ", at, node, e->data.text);
-	else if (event_is(e, "rejoining "))
-		ADD("At %s, %s read its eviction and began to rejoin, without a reset. ", at, node);
-	else if (event_is(e, "corosync-killed "))
-		ADD("At %s, qdiskd on %s killed its corosync to prevent split brain. ", at, node);
-	else if (event_is(e, "master ") && e->data.writer == e->data.node)
-		ADD("At %s, %s became master. ", at, node);
-	else if (event_is_new_daemon(e))
-		ADD("At %s, qdiskd started on %s%s. ", at, node,
-		    e->data.detail.reason == QD_STARTED_BOOT
-			    ? " for the first time since that node booted"
-			    : "");
-	else
-		describe_fencing(i, e, text);
-}
-
-static void describe_actions(const struct incident *i, char *text)
-{
-	const size_t before = strlen(text);
-
-	for_each_event (e, i) {
-		/* Fencing is retried indefinitely, so mention only the first failure. */
-		if (!event_is(e, "fencing-failed ") ||
-		    e == incident_event(i, e->data.node, "fencing-failed "))
-			describe_action(i, e, text);
-	}
-	if (strlen(text) > before)
-		text[strlen(text) - 1] = '\n';
-}
+/* ---- The effects ---- */
 
 void incident_period(const struct incident *i, uint64_t *ret_from_ms, uint64_t *ret_to_ms)
 {
@@ -325,35 +271,192 @@ void incident_period(const struct incident *i, uint64_t *ret_from_ms, uint64_t *
 	*ret_to_ms = end_ms + 1;
 }
 
-static void describe_quorum(const struct incident *i, uint32_t id, char *text)
+/* Return true if the node's own records show that it was quorate throughout the incident. */
+static bool kept_quorum(const struct incident *i, uint32_t id)
 {
-	struct span span;
-	uint64_t end_ms;
+	struct span span = { .to_ms = i->from_ms };
+	bool known = false;
 
-	incident_period(i, &span.to_ms, &end_ms);
-	ADD("Quorum of %s: ", NAME(id));
-	for (unsigned n = 0; node_span_next(i->timeline, id, QUORUM_STATE, end_ms, &span); n++) {
-		if (n == SPANS_SHOWN) {
-			ADD(", and more changes after that");
-			break;
-		}
-		ADD("%s%s from %s", n ? ", " : "", quorum_state_name(span.conditions),
-		    TIME(span.from_ms));
-		if (span.to_ms == end_ms)
-			ADD(" through %s", TIME(end_ms));
+	while (node_span_next(i->timeline, id, QUORUM_STATE, i->to_ms + 1, &span)) {
+		if (span.conditions == IS_QUORATE)
+			known = true;
+		else if (span.conditions || span.from_ms + RECENT_MS < i->timeline->now_ms)
+			return false;
 	}
-	ADD(".\n");
+	return known &&
+	       !incident_event(i, id, SILENCE REMOVAL "quorum-lost stopping corosync-lost ");
+}
+
+/* Describe a node's first loss of quorum. A daemon that starts without quorum has lost nothing. */
+static void describe_quorum_loss(const struct incident *i, uint32_t id, char *text)
+{
+	const struct timeline_event *lost = NULL;
+
+	for_each_event (e, i) {
+		if (e->data.writer != id)
+			continue;
+		if (event_is_new_daemon(e) && lost)
+			break;
+		if (lost && (e->conditions & IS_QUORATE)) {
+			ADD(" %s had no quorum from %s to %s.", NAME(id), TIME(lost->at_ms),
+			    TIME(e->at_ms));
+			return;
+		}
+		if (!lost && (e->conditions & IS_INQUORATE) &&
+		    (e->left || event_is(e, "quorum-lost ")))
+			lost = e;
+	}
+	if (lost)
+		ADD(" %s lost quorum at %s.", NAME(id), TIME(lost->at_ms));
+}
+
+/* Return the incident's first event that shows that the node was really fenced, or NULL. */
+static const struct timeline_event *first_fencing(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		if (e->data.node == id && is_real_fencing(i, e))
+			return e;
+	}
+	return NULL;
+}
+
+/* Describe what the other nodes did to a node. Of repeated attempts, only the first is mentioned. */
+static void describe_removal(const struct incident *i, uint32_t id, char *text)
+{
+	const struct timeline_event *fenced = first_fencing(i, id), *e;
+
+	if ((e = incident_event(i, id, "fencing-failed ")))
+		ADD(" %s failed to fence %s at %s.", NAME(e->data.writer), NAME(id),
+		    TIME(e->at_ms));
+	else if (!fenced && (e = incident_event(i, id, "node-evicted ")))
+		ADD(" %s evicted %s at %s.", NAME(e->data.writer), NAME(id), TIME(e->at_ms));
+	if ((e = incident_event(i, id, "fence-confirmed ")))
+		ADD(" At %s, an administrator on %s confirmed that %s was powered off.",
+		    TIME(e->at_ms), NAME(e->data.writer), NAME(id));
+
+	/* The record may be much later than the fencing, if the node that ran the agent died. */
+	if (fenced)
+		ADD(" %s%s was %s no later than %s.", NAME(id),
+		    qd_has(incident_lost_earlier(i), id) ? ", which was lost earlier," : "",
+		    fenced->data.detail.reason == QD_FENCED_FABRIC ? "cut off from shared storage"
+								   : "fenced",
+		    TIME(fenced->at_ms));
+}
+
+static void describe_reaction(const struct incident *i, uint32_t id, char *text)
+{
+	const struct timeline_event *e;
+
+	if ((e = incident_event(i, id, "corosync-killed ")))
+		ADD(" %s killed its corosync at %s to prevent split brain.", NAME(id),
+		    TIME(e->at_ms));
+	if ((e = incident_event(i, id, "self-fenced ")))
+		ADD(" %s self-fenced at %s (\"%s\").", NAME(id), TIME(e->at_ms), e->data.text);
+	if (incident_event(i, id, "rejoining "))
+		ADD(" %s read its eviction and began to rejoin, without a reset.", NAME(id));
+}
+
+static void describe_effects(const struct incident *i, char *text)
+{
+	const qd_mask nodes = timeline_nodes(i->timeline);
+	const size_t before = strlen(text);
+	qd_mask kept = 0;
+
+	for_each_node (id, nodes)
+		kept |= kept_quorum(i, id) ? qd_bit(id) : 0;
+	if (kept)
+		ADD(" %s kept quorum.", NAMES(kept));
+	for_each_node (id, nodes)
+		describe_quorum_loss(i, id, text);
+	if (strlen(text) == before)
+		ADD(" No loss of quorum is recorded.");
+	for_each_node (id, nodes) {
+		describe_removal(i, id, text);
+		describe_reaction(i, id, text);
+	}
+	if (!incident_nodes(i, FENCING "fence-confirmed fence-reported "))
+		ADD(" No fencing is recorded.");
+}
+
+/* ---- The remedy ---- */
+
+static void advise_on_disk(const struct incident *i, const struct cause *c, char *text)
+{
+	if (c->kind == CAUSE_DISK_SPLIT)
+		ADD(" Check whether the storage has split, or whether a path leads to a copy.");
+	else if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
+		ADD(" Check whether one cable, network adapter or switch carries both.");
+	else if (i->timeline->storage == STORAGE_FILE)
+		ADD(" Check the NFS server, the network to it and `journalctl -k`.");
+	else
+		ADD(" Check the storage, the paths to it and `journalctl -k`.");
+}
+
+static void advise(const struct incident *i, const struct cause *c, char *text)
+{
+	const char *names = NAMES(c->nodes);
+	const char *history =
+		host_is_proxmox() ? "journalctl -u pve-ha-crm" : "stonith_admin --history '*'";
+
+	switch (c->kind) {
+	case CAUSE_UNKNOWN:
+		ADD(" Read the journal of %s (`journalctl -b -1 -e` after a reboot) and `%s`.",
+		    names, history);
+		break;
+	case CAUSE_BLACKOUT:
+		ADD(" Read each node's journal (`journalctl -b -1 -e` after a reboot).");
+		break;
+	case CAUSE_PARTITION:
+		if (c->unlinked)
+			ADD(" Check the cable, network adapter and switch port of %s.",
+			    NAMES(c->unlinked));
+		else
+			ADD(" Check the switches and firewalls, and run `corosync-cfgtool -s`.");
+		break;
+	case CAUSE_DISK_OUTAGE:
+	case CAUSE_DISK_ACCESS:
+	case CAUSE_DISK_SLOW:
+	case CAUSE_DISK_SPLIT:
+		advise_on_disk(i, c, text);
+		break;
+	case CAUSE_FENCE_REQUEST:
+		ADD(" qdiskd is not told the reason; see `%s`.", history);
+		break;
+	case CAUSE_HEURISTIC:
+		ADD(" Run the heuristic on %s to find out why it failed.", names);
+		break;
+	case CAUSE_STALL:
+		ADD(" Check whether %s was paused or overloaded.", names);
+		break;
+	case CAUSE_COROSYNC:
+		ADD(" Run `journalctl -u corosync` on %s.", names);
+		break;
+	case CAUSE_STOP:
+	case CAUSE_CLUSTER_STOP:
+		ADD(" None, if the stop was intended.");
+		break;
+	}
 }
 
 void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
+	const struct cause *first;
 	struct causes all;
 
 	text[0] = '\0';
 	causes_find(i, &all);
-	for (uint32_t n = 0; n < all.count; n++)
-		explain_cause(i, &all.cause[n], text);
-	describe_actions(i, text);
-	for_each_node (id, timeline_nodes(i->timeline))
-		describe_quorum(i, id, text);
+	first = main_cause(&all);
+	ADD("Cause:");
+	explain_cause(i, first, text);
+	for (const struct cause *c = all.cause; c < all.cause + all.count; c++) {
+		if (c != first)
+			explain_cause(i, c, text);
+	}
+	ADD("\nEffect:");
+	describe_effects(i, text);
+	ADD("\nAction:");
+	advise(i, first, text);
+	if (incident_nodes(i, "fencing-failed ") & ~fenced_nodes(i))
+		ADD(" Repair the fence device, and run `qdisk-tool test-fence`.");
+	ADD("\n");
 }

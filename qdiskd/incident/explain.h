@@ -7,12 +7,16 @@
 
 #define INCIDENT_TEXT_LEN 32768u /* size of all text buffers in this header */
 
-/** Write a one-line summary without markup, such as "n2 was fenced". */
-void incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
+/**
+ * Write a one-line summary without markup, such as "n2 was fenced".
+ *
+ * @return when the failure that it names began, in milliseconds since the epoch
+ */
+uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
 
 /**
- * Write the causes, what the cluster did, and each node's quorum state, one paragraph per line. The
- * only markup is `backquotes` around commands.
+ * Write three lines, which begin with "Cause: ", "Effect: " and "Action: ". The only markup is
+ * `backquotes` around commands.
  */
 void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
 

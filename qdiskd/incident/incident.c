@@ -9,11 +9,18 @@
 
 #define SAME_CAUSE_MS 10000u /* nodes that are lost within this time belong to one incident */
 #define REJOINED_MS   30000u /* for this long, a node that has rejoined may be fenced for leaving */
+#define RECOVERED_MS  2000u  /* full health must last this long, because the nodes' clocks differ */
 
-/* The events that start an incident although no node is lost. */
-#define FAILURES                                                                              \
-	"vote-lost quorum-lost disk-slow disk-hangs disk-errors disk-lost disk-lost-for-all " \
-	"disk-split heuristic-down corosync-lost corosync-killed stalled "
+/* The events that report a fault of a node that is still running. */
+#define FAULTS                                                           \
+	"disk-hangs disk-errors disk-lost disk-lost-for-all disk-split " \
+	"heuristic-down corosync-lost stalled "
+
+/* The events that start an incident although no node is lost. Those that are not FAULTS may follow
+ * a recovery as its late effects. */
+#define FAILURES FAULTS "vote-lost quorum-lost disk-slow corosync-killed "
+
+#define FAULTY (LACKS_DISK | LACKS_COROSYNC | FAILS_HEURISTIC)
 
 qd_mask event_losses(const struct timeline_event *e)
 {
@@ -46,18 +53,79 @@ qd_mask nodes_running_before(const struct timeline *timeline, const struct timel
 	return running;
 }
 
+/* ---- The health of the cluster ---- */
+
+/* What the events so far say about the nodes. */
+struct health {
+	qd_mask running;
+	qd_mask faulty;	 /* nodes whose last event shows a fault */
+	qd_mask quorate; /* nodes whose last event shows quorum */
+	qd_mask gone;	 /* nodes that were fenced or stopped, and have not started since */
+	qd_mask members; /* the last membership that a quorate node recorded */
+	qd_mask missed_by[QD_NODE_MAX];	    /* the losses that each node has reported */
+	uint32_t faulty_since[QD_NODE_MAX]; /* for a faulty node, the event that began the fault */
+};
+
+static qd_mask mask_with(qd_mask nodes, uint32_t id, bool included)
+{
+	return included ? nodes | qd_bit(id) : nodes & ~qd_bit(id);
+}
+
+static qd_mask event_returns(const struct timeline_event *e)
+{
+	return e->joined | (event_is(e, "node-back ") ? qd_bit(e->data.node) : 0);
+}
+
+static void health_update(struct health *h, const struct timeline *s, uint32_t at)
+{
+	const struct timeline_event *e = &s->event[at];
+	const uint32_t writer = e->data.writer;
+
+	h->running = running_after(h->running, e);
+	h->missed_by[writer - 1] = (h->missed_by[writer - 1] | event_losses(e)) & ~event_returns(e);
+	if (event_is(e, "node-fenced stopping "))
+		h->gone |= qd_bit(e->data.node);
+	h->gone &= ~event_returns(e);
+	if (event_is(e, "started ")) {
+		h->gone &= ~qd_bit(writer);
+		h->missed_by[writer - 1] = 0;
+		for (uint32_t n = 0; n < QD_NODE_MAX; n++)
+			h->missed_by[n] &= ~qd_bit(writer);
+	}
+	if (!e->data.number)
+		return;
+	if (!qd_has(h->faulty, writer))
+		h->faulty_since[writer - 1] = at;
+	h->faulty = mask_with(h->faulty, writer, e->conditions & FAULTY);
+	h->quorate = mask_with(h->quorate, writer, e->conditions & IS_QUORATE);
+	if (e->conditions & IS_QUORATE)
+		h->members = e->data.members;
+}
+
+/* Return true if every running node is healthy, and every lost node is back or has been removed. */
+static bool is_settled(const struct health *h)
+{
+	qd_mask troubled = h->running & (h->faulty | ~h->quorate);
+
+	for_each_node (id, ~h->gone)
+		troubled |= h->missed_by[id - 1];
+	return !(troubled & ~h->gone) && !(h->gone & h->members);
+}
+
 /* ---- Grouping events ---- */
 
 /* The state of one pass over the timeline. */
 struct grouping {
 	struct incident *list;
 	uint32_t count;
-	qd_mask running;
-	qd_mask reported; /* nodes whose loss has been reported since their last start */
+	struct health health;
+	uint64_t settled_ms; /* since when is_settled() has been true; 0 if it is false */
+	qd_mask reported;    /* nodes whose loss has been reported since their last start */
 	/* The remaining members concern the newest incident. */
 	qd_mask lost;
 	uint64_t first_loss_ms;
 	bool began_with_stop;
+	bool had_removal; /* a node was fenced, or has started again */
 	uint64_t recovered_ms
 		[QD_NODE_MAX]; /* from when a lost node counts as back; 0 if it is not */
 };
@@ -89,16 +157,44 @@ static bool is_further_loss(const struct grouping *g, const struct timeline_even
 	return false;
 }
 
+/* Return true if the event reports a fault that began after the cluster had settled. */
+static bool is_new_fault(const struct grouping *g, const struct timeline_event *e)
+{
+	const qd_mask away = g->lost & g->health.gone;
+	const uint64_t at_ms = timeline_event_start_ms(e);
+
+	/* The last effects of a removal take longer to arrive than those of a full recovery. */
+	if (!g->settled_ms || at_ms < g->settled_ms + (away ? SAME_CAUSE_MS : RECOVERED_MS))
+		return false;
+	if (event_is(e, "stopping "))
+		return !(away && g->began_with_stop);
+	if (event_is(e, FAULTS))
+		return !(e->conditions & HAS_ENDED);
+	if (e->unclean_start)
+		return qd_has(g->health.running & ~g->health.gone, e->data.node);
+	for_each_node (id, event_losses(e) & ~g->health.gone) {
+		if (!qd_has(g->lost, id))
+			return true;
+
+		/* A slow fence agent may return late, and Pacemaker fences a node that has left
+		 * even if that node has rejoined. A further separation has a cause of its own. */
+		if (!event_is(e, REMOVAL "self-fenced ") &&
+		    (g->had_removal || (e->left && qd_has(g->health.running, id))))
+			return true;
+	}
+	return false;
+}
+
 static bool continues_incident(const struct grouping *g, const struct timeline_event *e)
 {
-	if (!g->count || is_further_loss(g, e))
+	if (!g->count || is_new_fault(g, e) || is_further_loss(g, e))
 		return false;
 	if (timeline_event_start_ms(e) < g->list[g->count - 1].to_ms + INCIDENT_GAP_MS)
 		return true;
 
 	/* However late they come, these events end what the incident began. */
 	if (event_is(e, "started "))
-		return !g->running;
+		return !g->health.running;
 	if (event_is(e, "disk-answers disk-errors-over "))
 		return true;
 	return event_is(e, REMOVAL "fence-requested ") && qd_has(g->lost, e->data.node) &&
@@ -110,13 +206,40 @@ static bool begins_incident(const struct grouping *g, const struct timeline_even
 	return e->unclean_start ? !qd_has(g->reported, e->data.node) : event_affected(e) != 0;
 }
 
+/*
+ * Return the first event of the incident that the event `at` begins. If a node is lost while an
+ * earlier incident continues, the fault that preceded the loss belongs to the new incident.
+ */
+static uint32_t first_event(const struct grouping *g, const struct timeline *s, uint32_t at)
+{
+	const struct incident *previous = g->count ? &g->list[g->count - 1] : NULL;
+	uint32_t first = at;
+
+	if (!previous || !g->lost)
+		return at;
+	for_each_node (id, event_losses(&s->event[at]) & g->health.faulty & ~g->health.gone) {
+		const uint32_t since = g->health.faulty_since[id - 1];
+
+		if (since > previous->first && since <= previous->last && since < first &&
+		    timeline_event_start_ms(&s->event[since]) > g->first_loss_ms + SAME_CAUSE_MS)
+			first = since;
+	}
+	return first;
+}
+
 static void incident_begin(struct grouping *g, const struct timeline *s, uint32_t at)
 {
+	if (g->count && g->list[g->count - 1].last >= at) {
+		g->list[g->count - 1].last = at - 1;
+		g->list[g->count - 1].to_ms = s->event[at - 1].at_ms;
+	}
 	if (g->count == INCIDENTS_MAX)
 		memmove(g->list, g->list + 1, --g->count * sizeof(*g->list));
 	g->list[g->count++] =
 		(struct incident){ .timeline = s, .first = at, .from_ms = UINT64_MAX };
 	g->lost = 0;
+	g->had_removal = false;
+	memset(g->health.missed_by, 0, sizeof(g->health.missed_by));
 }
 
 static void incident_extend(struct grouping *g, uint32_t at)
@@ -137,17 +260,24 @@ static void incident_extend(struct grouping *g, uint32_t at)
 			g->recovered_ms[id - 1] = 0;
 	}
 	g->lost |= event_losses(e);
+	g->had_removal |= event_is(e, "node-fenced started ");
 }
 
-static void track_nodes(struct grouping *g, const struct timeline_event *e)
+static void track_nodes(struct grouping *g, const struct timeline *s, uint32_t at)
 {
-	g->running = running_after(g->running, e);
+	const struct timeline_event *e = &s->event[at];
+
+	health_update(&g->health, s, at);
+	if (!is_settled(&g->health))
+		g->settled_ms = 0;
+	else if (!g->settled_ms || event_is(e, FAULTS))
+		g->settled_ms = e->at_ms;
 	g->reported |= event_losses(e);
 	if (event_is(e, "started ")) {
 		g->reported &= ~qd_bit(e->data.node);
 		g->recovered_ms[e->data.node - 1] = e->at_ms;
 	}
-	for_each_node (id, e->joined | (event_is(e, "node-back ") ? qd_bit(e->data.node) : 0)) {
+	for_each_node (id, event_returns(e)) {
 		if (!g->recovered_ms[id - 1])
 			g->recovered_ms[id - 1] = e->at_ms + REJOINED_MS;
 	}
@@ -162,10 +292,13 @@ uint32_t incidents_find(const struct timeline *s, uint64_t from_ms, struct incid
 		if (continues_incident(&g, &s->event[at])) {
 			incident_extend(&g, at);
 		} else if (begins_incident(&g, &s->event[at])) {
-			incident_begin(&g, s, at);
-			incident_extend(&g, at);
+			const uint32_t first = first_event(&g, s, at);
+
+			incident_begin(&g, s, first);
+			for (uint32_t n = first; n <= at; n++)
+				incident_extend(&g, n);
 		}
-		track_nodes(&g, &s->event[at]);
+		track_nodes(&g, s, at);
 	}
 	while (old < g.count && ret[old].to_ms < from_ms)
 		old++;
@@ -199,16 +332,33 @@ qd_mask incident_nodes(const struct incident *i, const char *names)
 qd_mask incident_affected(const struct incident *i)
 {
 	qd_mask nodes = 0;
+	qd_mask running = nodes_running_before(i->timeline, &i->timeline->event[i->first]);
 
-	for_each_event (e, i)
-		nodes |= event_affected(e);
+	for_each_event (e, i) {
+		/* A node that an earlier incident has lost may return during this one. */
+		if (!e->unclean_start || qd_has(running, e->data.node))
+			nodes |= event_affected(e);
+		running = running_after(running, e);
+	}
 	return nodes;
 }
 
-unsigned incident_severity(const struct incident *i)
+qd_mask incident_lost_earlier(const struct incident *i)
 {
-	if (incident_nodes(i, REMOVAL "last-heartbeat self-fenced ") ||
-	    i->timeline->event[i->first].unclean_start)
-		return 2;
-	return incident_nodes(i, "quorum-lost stopping ") ? 1 : 0;
+	const struct timeline_event *first = &i->timeline->event[i->first];
+	qd_mask nodes = 0;
+
+	for (const struct timeline_event *e = i->timeline->event; e <= &i->timeline->event[i->last];
+	     e++) {
+		nodes &= ~(event_returns(e) | qd_bit(e->data.writer));
+		if (e < first && event_is(e, SILENCE "node-fenced "))
+			nodes |= qd_bit(e->data.node);
+	}
+	return nodes;
+}
+
+bool incident_lost_a_node(const struct incident *i)
+{
+	return incident_nodes(i, REMOVAL "last-heartbeat self-fenced ") ||
+	       i->timeline->event[i->first].unclean_start;
 }

@@ -6,7 +6,7 @@
 #include "timeline.h"
 
 #define INCIDENTS_MAX	64u
-#define INCIDENT_GAP_MS 90000u /* an incident normally ends after this long without any event */
+#define INCIDENT_GAP_MS 90000u /* without a recovery, an incident ends after this long a silence */
 
 /** The events that show that a node's heartbeats have ended without a clean stop. */
 #define SILENCE "last-heartbeat node-dead node-timed-out "
@@ -29,7 +29,8 @@ struct incident {
 	     e <= &(i)->timeline->event[(i)->last]; e++)
 
 /**
- * Find the incidents in a timeline.
+ * Find the incidents in a timeline. A fault begins a new incident if the cluster had recovered from
+ * the previous one, or had removed the nodes that it lost. So does the later loss of another node.
  *
  * @param from_ms   omit incidents that ended before this time, in milliseconds since the epoch
  * @param[out] ret  array of INCIDENTS_MAX entries, filled oldest first. If there are more
@@ -48,8 +49,14 @@ qd_mask incident_nodes(const struct incident *i, const char *names);
 /** Return the nodes that failed, stopped or left a membership in the incident. */
 qd_mask incident_affected(const struct incident *i);
 
-/** Rank an incident: 2 if a node was lost, 1 if a node stopped or lost quorum, otherwise 0. */
-unsigned incident_severity(const struct incident *i);
+/**
+ * Return the nodes that had fallen silent or been fenced before the incident, and that do not return
+ * in it. A new master fences such a node again if its predecessor has not published the result.
+ */
+qd_mask incident_lost_earlier(const struct incident *i);
+
+/** Return true if a node was removed, or its daemon ended without a clean stop. */
+bool incident_lost_a_node(const struct incident *i);
 
 /** Return the nodes that an event reports as failed, stopped, removed or gone from a membership. */
 qd_mask event_losses(const struct timeline_event *e);

@@ -35,6 +35,8 @@ static void put_causes(struct out *o, const struct incident *i, FILE *out)
 		put_text(o, "cause", cause_name(c->kind), STRING_MAX);
 		put_flag(o, "guess", c->guess);
 		put_mask(o, "nodes", c->nodes);
+		if (c->unlinked)
+			put_mask(o, "unlinked", c->unlinked);
 		put_number(o, "at_ms", timeline_event_start_ms(c->event));
 		if (c->end_ms)
 			put_number(o, "end_ms", c->end_ms);
@@ -67,7 +69,7 @@ static void put_incident(struct out *o, const struct incident *i, FILE *out)
 	char text[INCIDENT_TEXT_LEN];
 
 	put_open(o, NULL, '{');
-	incident_title(i, text);
+	(void)incident_title(i, text);
 	put_text(o, "title", text, STRING_MAX);
 	incident_explain(i, text);
 	put_text(o, "text", text, INCIDENT_TEXT_LEN);

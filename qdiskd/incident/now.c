@@ -97,13 +97,13 @@ bool now_describe(const struct timeline *timeline, json_object *status, char tex
 		ADD("Now: qdiskd on %s cannot reach corosync, so the quorum state is unknown.",
 		    local);
 	else
-		ADD("Now: %s is %s, and its corosync membership consists of %s.", local,
+		ADD("Now: %s is %s; its membership is %s.", local,
 		    quorum_state_name(now_quorum(status)),
 		    timeline_node_names(timeline, now_members(status), names));
 	describe_wait(status, text);
 	for (size_t n = 0; n < reply_count(nodes); n++)
 		describe_node(status, json_object_array_get_idx(nodes, n), text);
 	if (problems)
-		ADD(" Run `qdisk-tool status` for the current problems.");
+		ADD(" See `qdisk-tool status`.");
 	return now_quorum(status) == IS_QUORATE && !problems;
 }

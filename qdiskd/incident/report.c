@@ -68,10 +68,10 @@ static void incident_show(FILE *out, const struct report *r, const struct incide
 {
 	uint64_t edge_ms = (i->to_ms - i->from_ms) / 12 + 1000;
 	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
+	const uint64_t began_ms = incident_title(i, text);
 
-	incident_title(i, text);
 	tool_html(out, first ? "<h1>%s</h1>\n" : "<section>\n<h2>%s</h2>\n", text);
-	tool_html(out, "<p class=\"when\">%s</p>\n", tool_time(DATE, i->from_ms, at));
+	tool_html(out, "<p class=\"when\">%s</p>\n", tool_time(DATE, began_ms, at));
 	if (first)
 		summary_show(out, r);
 	incident_explain(i, text);
@@ -159,32 +159,15 @@ static void foot_show(FILE *out, const struct report *r)
 		  r->host, tool_time(DATE, r->now_ms, at));
 }
 
-/*
- * Return the most severe incident, and among equally severe ones the newest. NULL if there is none.
- */
-static const struct incident *worst_incident(const struct incident *list, uint32_t count)
-{
-	const struct incident *worst = NULL;
-	unsigned most = 0;
-
-	for (uint32_t i = 0; i < count; i++) {
-		unsigned harm = incident_severity(&list[i]);
-
-		worst = harm >= most ? &list[i] : worst;
-		most = harm >= most ? harm : most;
-	}
-	return worst;
-}
-
 void report_write(const struct report *r, FILE *out)
 {
 	static struct incident list[INCIDENTS_MAX]; /* large */
 	uint32_t count = incidents_find(r->timeline, r->since_ms, list);
-	const struct incident *main = worst_incident(list, count);
+	const struct incident *main = count ? &list[count - 1] : NULL;
 	char title[INCIDENT_TEXT_LEN] = "No incident is recorded", at[TOOL_TIME_LEN];
 
 	if (main)
-		incident_title(main, title);
+		(void)incident_title(main, title);
 	tool_html(out,
 		  "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
 		  "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n"
@@ -205,10 +188,8 @@ void report_write(const struct report *r, FILE *out)
 	}
 	if (r->timeline->count)
 		picture_legend(out);
-	for (uint32_t i = 0; i < count; i++) {
-		if (&list[i] != main)
-			incident_show(out, r, &list[i], /* first */ false);
-	}
+	for (uint32_t i = count; i > 1; i--)
+		incident_show(out, r, &list[i - 2], /* first */ false);
 	table_show(out, r);
 	(void)fputs("<section>\n", out);
 	cycles_show(out, r);

@@ -349,8 +349,8 @@ int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeli
 
 	*ret = (struct timeline){ .event = NULL };
 	if (rc == 0 && nodes)
-		rc = discover_read(area->path, QD_EVENTLOG_OFFSET, eventlog,
-				   (size_t)nodes * QD_EVENTLOG_BYTES);
+		rc = discover_read_within(area->path, TOOL_READ_DEADLINE_MS, QD_EVENTLOG_OFFSET,
+					  eventlog, (size_t)nodes * QD_EVENTLOG_BYTES);
 	if (rc == 0)
 		rc = timeline_build(area, eventlog, nodes, local_id, ret);
 	free(eventlog);

@@ -26,7 +26,10 @@
 #define HUNG_MS		2000   /* the daemon's I/O counts as hung after this time */
 #define REPORT_PERIOD_S 86400u /* the period that the HTML report covers by default */
 #define DATE		"%A, %-d %B %Y, %H:%M:%S"
-#define BEFORE_S	10u /* the event list starts this long before the incident */
+#define SHORT_DATE	"%F %T"
+#define LABEL_WIDTH	8u	 /* columns for a label such as "Effect:" */
+#define EARLIER_MS	3600000u /* the loss of a node is mentioned for this long after it */
+#define BEFORE_S	10u	 /* the event list starts this long before the incident */
 
 /* ---- --since ---- */
 
@@ -125,18 +128,24 @@ int tool_events_show(const struct timeline *timeline, uint64_t since_s, const st
 
 /* What the user has asked for. */
 struct why {
-	enum { WHY_LAST, WHY_EVENTS, WHY_CYCLES, WHY_PAGE, WHY_JSON } what;
+	enum { WHY_LAST, WHY_EVENTS, WHY_PAGE, WHY_JSON } what;
 	const char *node;    /* node ID or name; NULL for all nodes */
 	json_object *status; /* of the local daemon, if it uses the disk in question; else NULL */
 	uint64_t now_ms;     /* when the status was received */
 	bool all;	     /* report all incidents since since_s, instead of the last one */
+	bool verbose;	     /* add the events and, if there is a node of interest, its cycles */
 	uint64_t since_s, now_s; /* seconds since the epoch, by the local clock */
 };
 
+/* Print lines of the form "Label: text", with the texts aligned and wrapped. Modifies `text`. */
 static void lines_show(const struct screen *screen, char *text)
 {
-	for (char *line = strtok(text, "\n"); line; line = strtok(NULL, "\n"))
-		screen_wrap(screen, 0, 0, line + strspn(line, " "));
+	for (char *line = strtok(text, "\n"); line; line = strtok(NULL, "\n")) {
+		const char *label = strsep(&line, " ");
+
+		(void)fprintf(screen->out, "%-*s", (int)LABEL_WIDTH, label);
+		screen_wrap(screen, LABEL_WIDTH, LABEL_WIDTH, line ? line : "");
+	}
 }
 
 static void now_show(const struct screen *screen, const struct timeline *timeline,
@@ -148,7 +157,7 @@ static void now_show(const struct screen *screen, const struct timeline *timelin
 	lines_show(screen, text);
 }
 
-/* Find the incidents that the user has asked for. `id` is the node of interest, or 0. */
+/* Find the incidents that involve the node `id`, or all incidents if that is 0. */
 static uint32_t incidents_select(const struct timeline *timeline, const struct why *why,
 				 uint32_t id, struct incident *list)
 {
@@ -156,21 +165,53 @@ static uint32_t incidents_select(const struct timeline *timeline, const struct w
 	uint32_t count = 0;
 
 	for (uint32_t n = 0; n < found; n++) {
-		if (id && !qd_has(incident_affected(&list[n]), id))
-			continue;
-		count = why->all ? count + 1 : 1;
-		list[count - 1] = list[n];
+		if (!id || qd_has(incident_affected(&list[n]), id))
+			list[count++] = list[n];
 	}
 	return count;
+}
+
+static void headline_add(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+{
+	char title[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
+	const uint64_t began_ms = incident_title(i, title);
+
+	qd_text_add(text, INCIDENT_TEXT_LEN, "%s (incident of %s).", title,
+		    tool_time(SHORT_DATE, began_ms, at));
+}
+
+/* Mention the recent loss of a node, which a harmless later incident would otherwise hide. */
+static void earlier_show(const struct screen *screen, const struct incident *list, uint32_t count)
+{
+	char text[INCIDENT_TEXT_LEN] = "Before: ";
+	uint32_t n = count - 1;
+
+	while (n > 0 && !incident_lost_a_node(&list[n]))
+		n--;
+	if (n == count - 1 || !incident_lost_a_node(&list[n]) ||
+	    list[n].to_ms + EARLIER_MS < list[count - 1].from_ms)
+		return;
+	headline_add(&list[n], text);
+	lines_show(screen, text);
+}
+
+/* Keep each event on one line unless the output is a terminal, so that grep finds all of it. */
+static int events_show(const struct timeline *timeline, uint64_t since_s, struct screen screen)
+{
+	if (!isatty(fileno(screen.out)))
+		screen.width = UINT_MAX;
+	return tool_events_show(timeline, since_s, &screen);
 }
 
 static int last_show(const struct timeline *timeline, const struct why *why, uint32_t id,
 		     const struct screen *screen)
 {
 	struct incident list[INCIDENTS_MAX];
-	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
+	const uint32_t count = incidents_select(timeline, why, id, list);
+	const struct incident *last = count ? &list[count - 1] : NULL;
+	char text[INCIDENT_TEXT_LEN] = "", at[TOOL_TIME_LEN];
 
-	if (incidents_select(timeline, why, id, list) == 0) {
+	if (!last) {
 		(void)fprintf(screen->out, "No incident is recorded%s%s.\n",
 			      why->node ? " for node " : "", why->node ? why->node : "");
 		if (timeline->count)
@@ -179,25 +220,28 @@ static int last_show(const struct timeline *timeline, const struct why *why, uin
 		now_show(screen, timeline, why);
 		return TOOL_NO;
 	}
-	incident_title(list, text);
+	headline_add(last, text);
 	screen_color(screen, SCREEN_BAD);
 	screen_wrap(screen, 0, 0, text);
 	screen_color(screen, SCREEN_PLAIN);
-	(void)fprintf(screen->out, "%s\n\n", tool_time(DATE, list->from_ms, at));
-	incident_explain(list, text);
+	incident_explain(last, text);
 	lines_show(screen, text);
-	(void)fputc('\n', screen->out);
+	earlier_show(screen, list, count);
 	now_show(screen, timeline, why);
+	if (!why->verbose)
+		return TOOL_OK;
 	(void)fputs("\nEvents:\n", screen->out);
-	return tool_events_show(timeline, list->from_ms / 1000 - BEFORE_S, screen);
+	return events_show(timeline, last->from_ms / 1000 - BEFORE_S, *screen);
 }
 
 static int json_show(const struct timeline *timeline, const struct why *why, uint32_t id)
 {
 	struct incident list[INCIDENTS_MAX];
 	const uint32_t count = incidents_select(timeline, why, id, list);
+	const uint32_t skipped = why->all || !count ? 0 : count - 1;
 
-	if (incidents_print_json(timeline, list, count, why->status, stdout) != 0)
+	if (incidents_print_json(timeline, list + skipped, count - skipped, why->status, stdout) !=
+	    0)
 		return tool_error(TOOL_NO, "out of memory");
 	return count ? TOOL_OK : TOOL_NO;
 }
@@ -205,21 +249,19 @@ static int json_show(const struct timeline *timeline, const struct why *why, uin
 static int timeline_show(const struct tool_area *area, const struct timeline *timeline,
 			 const struct why *why, uint32_t id)
 {
-	struct screen screen = screen_of(stdout);
+	const struct screen screen = screen_of(stdout);
 	int rc;
 
 	if (why->what == WHY_PAGE) {
 		report_make(area, timeline, why->status, why->since_s, why->now_s);
 		return TOOL_OK;
 	}
-	if (!isatty(STDOUT_FILENO))
-		screen.width = UINT_MAX; /* keep each event on one line, for grep */
 	if (why->what == WHY_JSON)
 		rc = json_show(timeline, why, id);
 	else if (why->what == WHY_LAST)
 		rc = last_show(timeline, why, id, &screen);
 	else
-		rc = tool_events_show(timeline, why->since_s, &screen);
+		rc = events_show(timeline, why->since_s, screen);
 	if (rc != TOOL_OK && why->what == WHY_EVENTS)
 		(void)fputs("qdisk-tool: no event has been recorded since then\n", stderr);
 	(void)fflush(stdout);
@@ -235,6 +277,7 @@ static struct why why_of(const struct options *o)
 	struct why w = { .what = WHY_LAST,
 			 .node = o->node,
 			 .all = o->since != NULL,
+			 .verbose = o->verbose,
 			 .now_s = (uint64_t)time(NULL) };
 
 	if (o->since)
@@ -245,8 +288,6 @@ static struct why why_of(const struct options *o)
 	}
 	if (o->json)
 		w.what = WHY_JSON;
-	if (o->verbose)
-		w.what = WHY_CYCLES;
 	return w;
 }
 
@@ -313,28 +354,50 @@ static bool journal_use(const struct why *why, struct tool_area *area, struct ti
 	return true;
 }
 
-/* Read the events from the quorum disk or, if this node's disk is unavailable, from the journal. */
+static bool wants_cycles(const struct why *why)
+{
+	return why->verbose && why->node && why->what != WHY_PAGE;
+}
+
+/* Return true if the local daemon's I/O fails or hangs, so that the disk lacks its newest events. */
+static bool daemon_lacks_disk(json_object *status)
+{
+	return reply_get(status, "latency.failing") ||
+	       reply_number(status, "latency.in_flight_ms") > HUNG_MS;
+}
+
+/* Read the events from the quorum disk or, if that fails or lacks the newest, from the journal. */
+static int events_read(const struct options *o, const struct why *why, struct tool_area *area,
+		       struct timeline *timeline)
+{
+	int rc;
+
+	if (daemon_lacks_disk(why->status) && !wants_cycles(why) &&
+	    journal_use(why, area, timeline))
+		return TOOL_OK;
+	rc = disk_read(o, why, area);
+	if (rc == TOOL_OK)
+		rc = timeline_read(area, (uint32_t)reply_factor(why->status, "node_id"), timeline);
+	if (rc == TOOL_OK || wants_cycles(why))
+		return rc;
+	if (o->where && !why->status)
+		return rc; /* the journal may be about another disk */
+	if (journal_use(why, area, timeline))
+		return TOOL_OK;
+	return tool_error(
+		rc,
+		"the journal has no readable events of qdiskd either; run 'qdisk-tool status', or try another node");
+}
+
 static int records_read(const struct options *o, const struct why *why, struct tool_area *area,
 			struct timeline *timeline)
 {
-	int rc = disk_read(o, why, area);
+	const int rc = events_read(o, why, area, timeline);
+	const char *path = area->path[0] ? area->path : reply_string(why->status, "device");
 
-	if (why->what == WHY_CYCLES)
+	if (rc != TOOL_OK)
 		return rc;
-	if (rc == TOOL_OK)
-		rc = timeline_read(area, (uint32_t)reply_factor(why->status, "node_id"), timeline);
-	if (rc != TOOL_OK && o->where && !why->status)
-		return rc; /* the journal may be about another disk */
-	if (rc != TOOL_OK && !journal_use(why, area, timeline))
-		return tool_error(
-			rc,
-			"the journal has no readable events of qdiskd either; run 'qdisk-tool status', or try another node");
-
-	/* A disk that can be read but not written lacks the newest events. */
-	if (rc == TOOL_OK && (reply_get(why->status, "latency.failing") ||
-			      reply_number(why->status, "latency.in_flight_ms") > HUNG_MS))
-		(void)journal_use(why, area, timeline);
-	timeline->storage = area->path[0] && !is_device(area->path) ? STORAGE_FILE : STORAGE_DEVICE;
+	timeline->storage = path[0] && !is_device(path) ? STORAGE_FILE : STORAGE_DEVICE;
 	now_finish_timeline(timeline, why->status, why->now_ms);
 	return TOOL_OK;
 }
@@ -358,13 +421,16 @@ static int records_show(const struct tool_area *area, const struct timeline *tim
 			const struct why *why)
 {
 	const uint32_t id = why->node ? node_find(area, timeline, why->node) : 0;
+	int rc;
 
 	if (why->node && id == 0)
 		return tool_error(TOOL_USAGE, "%s: unknown node; specify a node's name or ID",
 				  why->node);
-	if (why->what == WHY_CYCLES)
-		return tool_cycles_show(id, tool_area_slot(area, 1), area->slots, stdout);
-	return timeline_show(area, timeline, why, id);
+	rc = timeline_show(area, timeline, why, id);
+	if (!wants_cycles(why))
+		return rc;
+	(void)fputc('\n', stdout);
+	return tool_cycles_show(id, tool_area_slot(area, 1), area->slots, stdout);
 }
 
 /* Validate the options and parse --since. Return false after printing a usage error. */
@@ -373,8 +439,6 @@ static bool options_valid(const struct options *o, struct why *why)
 	if (o->json && (o->html || o->verbose))
 		(void)fputs("qdisk-tool: why --json cannot be combined with --html or --verbose\n",
 			    stderr);
-	else if (why->what == WHY_CYCLES && !o->node)
-		(void)fputs("qdisk-tool: why --verbose: " NODE_MISSING "\n", stderr);
 	else if (why->what == WHY_PAGE && isatty(STDOUT_FILENO))
 		(void)fputs(
 			"qdisk-tool: redirect the HTML report to a file: qdisk-tool why --html > "

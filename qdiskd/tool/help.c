@@ -64,7 +64,7 @@ static const char why_help[] =
 	"\n"
 	"  -S, --since TIME     list all events since TIME, such as 30m, 03:00,\n"
 	"                       yesterday or '2026-12-20 03:00'\n"
-	"  -v, --verbose        print the last heartbeat cycles of NODE\n"
+	"  -v, --verbose        add the events, and the last heartbeat cycles of NODE\n"
 	"  -j, --json           print the explanation as JSON\n"
 	"  -H, --html           print a self-contained HTML report\n"
 	"  -c DEVICE|LABEL      read this quorum disk instead of the one qdiskd uses\n" SOCKET_OPTION;

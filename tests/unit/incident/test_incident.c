@@ -106,9 +106,25 @@ static void assert_causes(qd_mask running, const char *expected)
 				    : i ? ", "
 					: "",
 				    cause_name(all.cause[n].kind), all.cause[n].guess ? "?" : "");
-		incident_title(&incidents[i], title);
+		(void)incident_title(&incidents[i], title);
 		incident_explain(&incidents[i], text);
 	}
+	assert_string_equal(found, expected);
+}
+
+/* Check a node's quorum states in the last incident, each with the second at which it begins. */
+static void assert_quorum(uint32_t id, const char *expected)
+{
+	const uint32_t count = incidents_find(&timeline, 0, incidents);
+	char found[256] = "";
+	struct span span;
+	uint64_t end_ms;
+
+	incident_period(&incidents[count - 1], &span.to_ms, &end_ms);
+	while (node_span_next(&timeline, id, QUORUM_STATE, end_ms, &span))
+		qd_text_add(found, sizeof(found), "%s%s %u", found[0] ? ", " : "",
+			    quorum_state_name(span.conditions),
+			    (unsigned)((span.from_ms - NIGHT_MS) / 1000));
 	assert_string_equal(found, expected);
 }
 
@@ -138,11 +154,12 @@ TEST(node_that_stays_off_after_a_blackout_is_not_reported_as_quorate, pair)
 	put(1000, 2, "fence-confirmed", 1);
 	put(1000, 2, "node-fenced", 1);
 	assert_causes(2, "blackout?");
-	has(text, "Cause (a guess): ");
+	has(text, "Cause: Unknown: ");
 	has(text, "end at about 22:15:00");
 	has(text, "At 22:30:00, an administrator on n2 confirmed that n1 was powered off.");
-	has(text, "Quorum of n1: quorate from 22:14:58, unknown from 22:15:00 through");
-	lacks(text, "as fenced");
+	assert_quorum(1, "quorate 98, unknown 100");
+	lacks(text, "kept quorum");
+	lacks(text, "was fenced");
 	now_on_n2("'connected':true,'members':[2]");
 	has(text, "Now: n2 is inquorate");
 	has(text, "The state of n1 is unknown");
@@ -157,8 +174,8 @@ TEST(loss_of_quorum_during_a_disk_outage_is_reported_with_the_outage, pair)
 	membership(471, 1, 1, true);
 	assert_causes(1, "disk-outage, disk-outage+unknown");
 	has(title, "quorum disk");
-	has(text, "do not show whether the node or the network failed");
-	has(text, "n1: quorate from 22:19:58, inquorate from 22:20:00, quorate from 22:21:11");
+	has(text, "the node or the network failed");
+	has(text, "n1 had no quorum from 22:20:00 to 22:21:11.");
 }
 
 TEST(partition_is_not_taken_for_a_pause_or_a_fence_request, pair)
@@ -169,8 +186,8 @@ TEST(partition_is_not_taken_for_a_pause_or_a_fence_request, pair)
 	put(100.6, 1, "node-evicted", 2);
 	put(100.8, 2, "self-fenced", 2)->reason = QD_EVENT_REASON(QD_SELF_FENCE_EVICTED);
 	assert_causes(1, "partition");
-	has(text, "Cause (recorded): A network partition separated n1 from n2.");
-	has(text, "Quorum of n1: quorate from 22:14:58 through 22:15:02.");
+	has(text, "Cause: A network partition separated n1 from n2 at 22:15:00.");
+	has(text, "Effect: n1 kept quorum. n2 lost quorum at 22:15:00.");
 }
 
 TEST(requested_fencing_is_not_blamed_on_corosync, pair)
@@ -190,15 +207,15 @@ TEST(node_that_boots_before_a_slow_agent_returns_is_not_reported_as_off, pair)
 	membership(122, 2, 3, true);
 	put(130, 1, "node-fenced", 2);
 	assert_causes(3, "unknown");
-	has(text, "unknown from 22:15:00, quorate from 22:15:22 through 22:15:32.");
+	assert_quorum(2, "quorate 98, unknown 100, quorate 122");
 	now_on_n2("'connected':true,'quorate':true,'members':[1,2]");
-	assert_string_equal(
-		text, "Now: n2 is quorate, and its corosync membership consists of n1 and n2.");
+	assert_string_equal(text, "Now: n2 is quorate; its membership is n1 and n2.");
 }
 
 CASE(remedy_for_a_file_names_the_nfs_server, pair, timeline.storage = STORAGE_FILE,
      put(100, 2, "disk-hangs", 2), put(115, 2, "disk-answers", 2), assert_causes(3, "disk-access"),
-     has(text, "from 22:15:00 to 22:15:15. Check the NFS server"), lacks(text, "multipath"))
+     has(text, "from 22:15:00 to 22:15:15."), has(text, "Check the NFS server"),
+     lacks(text, "multipath"))
 
 /* ---- Causes ---- */
 
@@ -209,8 +226,15 @@ CASE(crash_is_not_blamed_on_the_network, pair, dies(100, 1, 2), membership(104, 
 CASE(disk_that_recovered_is_not_blamed_for_a_crash, pair, put(99, 2, "disk-hangs", 2),
      put(99.6, 2, "disk-answers", 2), dies(100, 2, 1), assert_causes(1, "unknown"))
 
+CASE(slow_disk_is_not_blamed_for_a_crash_when_the_log_lags, pair, put(95, 2, "disk-hangs", 2),
+     dies(100, 2, 1), assert_causes(1, "unknown"))
+
+CASE(crash_is_dated_by_the_heartbeats_and_not_by_the_membership, pair, membership(106, 2, 2, true),
+     put(106.5, 2, "node-dead", 1)->age_ms = 6500, assert_causes(2, "unknown"),
+     has(text, "n1 stopped at about 22:15:00"))
+
 CASE(fenced_node_without_records_has_no_time_of_death, pair, put(105, 2, "node-fenced", 1),
-     assert_causes(2, "unknown"), lacks(text, "stopped at"), has(text, "n1: unknown from"))
+     assert_causes(2, "unknown"), lacks(text, "stopped at"), assert_quorum(1, "unknown 103"))
 
 TEST(path_timeout_is_explained_from_the_record_of_the_master, pair)
 {
@@ -243,7 +267,7 @@ TEST(stall_is_not_blamed_on_the_disk_or_the_network, pair)
 	put(115, 2, "disk-lost", 2)->age_ms = 15200;
 	membership(115.5, 2, 2, false);
 	assert_causes(3, "stall");
-	has(text, "n2: quorate from 22:14:57, unknown from 22:15:00");
+	assert_quorum(2, "quorate 97, unknown 100, quorate 115, inquorate 115");
 }
 
 TEST(pause_that_stops_the_clock_is_not_taken_for_a_partition, pair)
@@ -291,8 +315,7 @@ TEST(confirmation_does_not_hide_a_fencing_after_the_next_boot, pair)
 	start(120, 2, QD_STARTED_BOOT);
 	put(130, 1, "node-fenced", 2);
 	assert_causes(1, "unknown");
-	lacks(text, "At 22:15:00, n1 recorded n2 as fenced");
-	has(text, "At 22:15:30, n1 recorded n2 as fenced");
+	has(text, "n2 was fenced no later than 22:15:30");
 }
 
 CASE(heuristic_is_not_blamed_for_a_crash, pair, put(95, 2, "heuristic-down", 2), dies(100, 2, 1),
@@ -358,7 +381,7 @@ TEST(quorum_is_unknown_during_a_pause_that_only_a_peer_recorded, pair)
 	membership(106, 2, 2, true);
 	membership(115, 1, 1, false);
 	assert_causes(3, "unknown");
-	has(text, "n1: quorate from 22:14:58, unknown from 22:15:00, inquorate from 22:15:15");
+	assert_quorum(1, "quorate 98, unknown 100, inquorate 115");
 }
 
 TEST(clock_that_was_set_back_is_reported_as_a_limitation, pair)
@@ -381,7 +404,8 @@ TEST(quorum_is_unknown_while_corosync_hangs, pair)
 	put(101, 1, "master", 2);
 	put(120, 1, "corosync-back", 1);
 	assert_causes(3, "corosync");
-	has(text, "n1: quorate from 22:14:58, unknown from 22:15:00, quorate from 22:15:20");
+	assert_quorum(1, "quorate 98, unknown 100, quorate 120");
+	has(text, "Effect: n2 kept quorum.");
 }
 
 CASE(quorum_is_unknown_across_missing_events, pair, state[0].number++, put(100, 1, "reloaded", 1),
@@ -398,6 +422,136 @@ CASE(later_loss_of_another_node_is_another_incident, trio, dies(100, 2, 1), dies
 
 CASE(return_of_a_fenced_node_is_no_incident, pair, dies(100, 2, 1), start(900, 2, QD_STARTED_BOOT),
      assert_causes(3, "unknown"))
+
+/* n2 loses its cable at second 100, is fenced, and is a member again at second 125. */
+static void cable_pull_and_recovery(void)
+{
+	pair();
+	put(97, 2, "link-lost", 2);
+	membership(100, 1, 1, true);
+	membership(100.1, 2, 2, false);
+	heartbeats_until(102, 2);
+	put(104, 1, "node-fenced", 2);
+	start(120, 2, QD_STARTED_BOOT);
+	membership(121, 2, 2, false);
+	put(122, 1, "node-back", 2);
+	membership(125, 1, 3, true);
+	membership(125, 2, 3, true);
+}
+
+TEST(node_that_lost_its_link_is_named, cable_pull_and_recovery)
+{
+	assert_causes(3, "partition");
+	assert_string_equal(
+		text,
+		"Cause: n2 lost the network link (no carrier); corosync split at 22:15:00.\n"
+		"Effect: n1 kept quorum. n2 lost quorum at 22:15:00. n2 was fenced no later than 22:15:04.\n"
+		"Action: Check the cable, network adapter and switch port of n2.\n");
+}
+
+TEST(lost_link_is_not_blamed_for_the_next_partition, pair)
+{
+	put(97, 2, "link-lost", 2);
+	for (unsigned at = 100; at <= 110; at += 10) {
+		membership(at, 1, 1, true);
+		membership(at, 2, 2, false);
+		membership(at + 3, 1, 3, true);
+		membership(at + 3, 2, 3, true);
+	}
+	assert_causes(3, "partition, partition");
+	lacks(text, "link");
+}
+
+TEST(power_cut_soon_after_a_recovery_is_a_new_incident, cable_pull_and_recovery)
+{
+	dies(130, 1, 2);
+	put(135, 2, "node-fenced", 1);
+	assert_causes(2, "partition, unknown");
+	assert_string_equal(title, "n1 was fenced");
+}
+
+TEST(exit_of_corosync_soon_after_a_recovery_is_the_cause, cable_pull_and_recovery)
+{
+	put(160, 1, "corosync-lost", 1);
+	membership(164, 2, 2, true);
+	assert_causes(3, "partition, corosync");
+}
+
+TEST(exit_of_corosync_stays_with_the_loss_that_it_causes, trio)
+{
+	dies(100, 3, 1);
+	put(130, 1, "corosync-lost", 1);
+	membership(134, 2, 2, true);
+	assert_causes(3, "unknown, corosync+unknown");
+}
+
+TEST(clean_restart_is_not_the_cause_of_a_later_fault, pair)
+{
+	put(100, 1, "stopping", 1);
+	start(101, 1, QD_STARTED_AGAIN);
+	membership(102, 1, 3, true);
+	dies(108, 2, 1);
+	put(113, 1, "node-fenced", 2);
+	assert_causes(1, "stop, unknown");
+	lacks(text, "cleanly");
+}
+
+TEST(each_of_several_disk_faults_is_an_incident, cable_pull_and_recovery)
+{
+	put(130, 2, "disk-errors", 2);
+	put(135, 2, "disk-errors-over", 2);
+	put(140, 1, "disk-hangs", 1);
+	put(145, 1, "disk-answers", 1);
+	put(150, 1, "disk-slow", 1);
+	put(160, 1, "disk-lost-for-all", 1);
+	assert_causes(3, "partition, disk-access, disk-access, disk-outage");
+}
+
+TEST(outage_in_progress_is_the_headline_although_fencing_has_failed, pair)
+{
+	dies(100, 2, 1);
+	put(105, 1, "fencing-failed", 2);
+	put(130, 1, "disk-lost-for-all", 1);
+	assert_causes(1, "unknown+disk-outage");
+	has(title, "The quorum disk");
+	has(text, "Action: Check the storage");
+}
+
+TEST(return_of_a_fenced_node_is_no_cause_of_the_next_incident, pair)
+{
+	dies(100, 2, 1);
+	put(104, 1, "node-fenced", 2);
+	membership(105, 1, 1, true);
+	put(130, 1, "disk-hangs", 1);
+	put(135, 1, "disk-answers", 1);
+	start(150, 2, QD_STARTED_BOOT);
+	assert_causes(3, "unknown, disk-access");
+}
+
+TEST(node_that_is_fenced_for_having_left_belongs_to_the_partition, pair)
+{
+	membership(100, 1, 1, true);
+	membership(100, 2, 2, false);
+	membership(103, 1, 3, true);
+	membership(103, 2, 3, true);
+	dies(110, 2, 1);
+	put(114, 1, "node-fenced", 2);
+	assert_causes(1, "partition");
+}
+
+/* The master has fenced n3, but dies before the others learn of that. Its successor fences again. */
+TEST(repeated_fencing_is_not_dated_as_a_new_loss, trio)
+{
+	dies(100, 3, 1);
+	put(115, 1, "node-fenced", 3);
+	dies(115, 1, 2);
+	put(125, 2, "node-evicted", 3);
+	put(127, 2, "node-fenced", 3);
+	put(128, 2, "node-fenced", 1);
+	assert_causes(2, "unknown, unknown");
+	assert_string_equal(title, "n1 was fenced");
+	has(text, "n3, which was lost earlier, was fenced no later than 22:15:27.");
+}
 
 TEST(quiet_time_separates_incidents, pair)
 {

@@ -30,20 +30,51 @@ journal_start() {
 # detects FILTER: the comparison must fail once this jq filter has falsified the explanation.
 detects() { [ -n "$(jq ".why |= ($1)" "$RIG_ST/truth.json" | jq -rf "$TRUTH_JQ")" ]; }
 
-partition_is_explained_and_false_statements_are_detected() {
-	begin
-	truth_inject partition 2 rig_split 1 2
-	await 60 recorded 1 quorum-lost
-	nap 6
-	truth_compare 1 1 2
+false_statements_are_detected() {
 	refute detects .
 	detects '.incidents = []'
-	detects '.incidents[0].events += [{ event: "node-fenced", node: 1, at_ms: .now.at_ms }]'
+	detects '.incidents[0].events += [{ event: "node-fenced", node: 1, at_ms: 0 }]'
 	detects '.incidents[].causes[].cause = "unknown"'
 	detects '.incidents[].causes[].at_ms -= 30000'
 	detects '.incidents[].quorum[].state = "quorate"'
 	detects '.incidents[].quorum[].state = "unknown"'
 	detects '.now.members = [1, 2]'
+}
+
+# explanation_is NODE PATTERN [ARGUMENT...]: the short explanation on that node must match, and have few lines.
+explanation_is() {
+	node_exec "$1" "$RIG_BUILD/qdisk-tool" why "${@:3}" > "$RIG_ST/output"
+	sed 's/^/# /' "$RIG_ST/output"
+	[ "$(wc -l < "$RIG_ST/output")" -le 15 ]
+	tr -s '\n ' ' ' < "$RIG_ST/output" | grep -E "$2" > /dev/null
+}
+
+# Each fault follows the recovery from the previous one by a few seconds.
+successive_faults_are_explained_separately() {
+	begin
+	truth_inject partition 2 cable_down 2
+	await 60 recorded 1 quorum-lost
+	nap 6
+	truth_compare 1 1 2
+	false_statements_are_detected
+	await 60 node_quorate 1 1
+	node_exec 1 "$RIG_BUILD/fence_node" n2 # this cluster has no Pacemaker to do that
+	await 60 recorded 1 node-fenced
+	explanation_is 1 '^n2 was fenced .* Cause: n2 lost the network link' n2
+	cable_up 2
+	cluster_restore
+	nap 3
+	truth_inject unknown 1 node_power_cut 1
+	await 60 recorded 2 'node-fenced n1'
+	nap 3
+	truth_compare 2
+	why_has '[.incidents[] | select(.title | test("fenced")) | .title + ": " + .causes[-1].cause] ==
+		["n2 was fenced: partition", "n1 was fenced: unknown"]'
+	cluster_restore
+	nap 3
+	truth_inject cluster-stop 1 qdiskd_stop 1 2
+	corosync_stop 1 2
+	truth_compare 1
 }
 
 blackout_and_manual_confirmation_are_explained() {
@@ -56,13 +87,6 @@ blackout_and_manual_confirmation_are_explained() {
 	nap 5
 	truth_compare 2
 	why_has '.incidents[-1] | .causes[0].guess and (.text | contains("an administrator on n2 confirmed"))'
-}
-
-cluster_stop_is_explained() {
-	begin
-	truth_inject cluster-stop 1 qdiskd_stop 1 2
-	corosync_stop 1 2
-	truth_compare 1
 }
 
 # Without -f, strace stops only the main thread, so the threads that serve the status keep running.
@@ -102,7 +126,7 @@ death_during_outage() {
 	await 60 status_is "$1" '.corosync.members | length' 1
 	nap 5
 	truth_compare "$1" "$1"
-	why_has '.source == "journal"'
+	why_has '.source == "journal" and (.incidents[-1].title | test("quorum disk|Fencing of"))'
 	forged_record_is_ignored "$1"
 	lun_all ok
 	await 60 recorded "$1" last-heartbeat
@@ -115,7 +139,7 @@ journal_is_used_while_the_disk_hangs() { death_during_outage 1 hang rw; }
 journal_is_used_while_only_writes_fail() { death_during_outage 2 err w; }
 
 # Every read outlasts the interval. On a busy machine the survivor may lose quorum for a moment.
-# "why" runs with an empty page cache, in which it has no time for more than a few reads.
+# "why" runs with an empty page cache, and finally on a disk that needs seconds for each read.
 # shellcheck disable=SC2016	# expanded by the node's shell
 dead_master_is_replaced_and_reported_on_a_slow_disk() {
 	local master survivor since
@@ -130,9 +154,12 @@ dead_master_is_replaced_and_reported_on_a_slow_disk() {
 	await 60 fenced_once "$master" "$since"
 	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/output" || :
 	node_exec "$survivor" sh -c 'blockdev --flushbufs "$("$0" status --json | jq -r .device)"' "$RIG_BUILD/qdisk-tool"
-	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" why >> "$RIG_ST/output" || :
-	grep -q "^Now" "$RIG_ST/output"
+	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" why | tr -s '\n ' ' ' >> "$RIG_ST/output" || :
+	grep -q " Now: " "$RIG_ST/output"
 	refute grep -E 'is writing|recently written' "$RIG_ST/output"
+	qdiskd_stop "$survivor"
+	lun_all delay=2500 r
+	explanation_is "$survivor" "^n$master was fenced" "n$master" -c /dev/qlun
 }
 
 # One cable carries both corosync and the disk. There is no cluster.conf, and no setting asks for a
@@ -159,13 +186,13 @@ evicted_node_rejoins_without_a_reset() {
 	no_node_died "$since"
 	[ "$(service_pid corosync "$victim")" = "$corosync" ]
 	await 60 recorded "$master" rejoining
-	node_exec "$master" "$RIG_BUILD/qdisk-tool" why | tr -s '\n ' ' ' > "$RIG_ST/output"
-	grep -q "n$victim read its eviction and began to rejoin" "$RIG_ST/output"
-	grep -q "one cable, network adapter or switch carries both" "$RIG_ST/output"
+	node_exec "$master" "$RIG_BUILD/qdisk-tool" why --json --since 1h > "$RIG_ST/why.json"
+	why_has "any(.incidents[].text; test(\"n$victim read its eviction and began to rejoin\") and
+		test(\"one cable, network adapter or switch carries both\"))"
 }
 
-[ $# != 0 ] || set -- partition_is_explained_and_false_statements_are_detected \
-	blackout_and_manual_confirmation_are_explained cluster_stop_is_explained \
+[ $# != 0 ] || set -- successive_faults_are_explained_separately \
+	blackout_and_manual_confirmation_are_explained \
 	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
 	journal_is_used_while_only_writes_fail state_of_hung_daemon_is_unknown \
 	dead_master_is_replaced_and_reported_on_a_slow_disk evicted_node_rejoins_without_a_reset
