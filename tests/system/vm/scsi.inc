@@ -51,9 +51,9 @@ loser_write_is_rejected() { await logged "$loser" 'writer.*: reservation conflic
 
 # Freeze the loser until the survivor has taken over. Its cluster daemons stay stopped afterward.
 # Otherwise qdiskd could reset the node before the service has tried to write, and the test would
-# prove nothing about the storage.
+# prove nothing about the storage. systemd must not replace the stopped qdiskd meanwhile.
 loser_pauses_until_takeover() {
-	on "$loser" 'kill -STOP $(systemctl show -P MainPID qdiskd corosync)'
+	on "$loser" 'systemctl service-watchdogs no; kill -STOP $(systemctl show -P MainPID qdiskd corosync)'
 	pause "$loser"
 	writes $survivor
 	refute on "$loser" true
