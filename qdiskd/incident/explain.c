@@ -457,6 +457,6 @@ void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	ADD("\nAction:");
 	advise(i, first, text);
 	if (incident_nodes(i, "fencing-failed ") & ~fenced_nodes(i))
-		ADD(" Repair the fence device, and run `qdisk-tool test-fence`.");
+		ADD(" Test the fence devices with `qdisk-tool test-fence`.");
 	ADD("\n");
 }
