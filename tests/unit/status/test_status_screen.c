@@ -458,6 +458,17 @@ TEST(countdown_names_the_command_and_is_not_hidden_by_a_window, setup)
 	assert_shows("Reason: new switch\n");
 }
 
+TEST(there_is_no_countdown_if_path_timeout_is_never, setup)
+{
+	two_nodes();
+	snapshot.fences = true;
+	snapshot.delays.path_ms = UINT64_MAX;
+	snapshot.node[0].timer = (struct status_timer){ STATUS_TIMER_PATH, 2, NOW_MS };
+	assert_does_not_show("will be fenced");
+	snapshot.node[0].timer.kind = STATUS_TIMER_DAEMON;
+	assert_shows("n1 will be fenced");
+}
+
 CASE(status_names_each_link_that_is_down, setup, all_healthy(), snapshot.link_down[0] = 2,
      snapshot.link_down[3] = 6,
      assert_shows("  ! a corosync link is down: link 0 to n2; link 3 to n2 and n3\n"))
