@@ -95,6 +95,22 @@ static struct last_cycle last_cycle_of(const struct qd_history_record *list, uin
 				    .quorate = list[count - 1].flags & QD_HISTORY_QUORATE };
 }
 
+/*
+ * Return true if the slot is the only possible record of its node's last fencing attempt. A slot also
+ * records a failure for an attempt that was canceled because the victim had booted. The event log
+ * has only real failures, so it decides if it reaches that far.
+ */
+static bool fence_result_is_news(const struct timeline *s, uint32_t id, const struct qd_block *b)
+{
+	for (uint32_t i = 0; i < s->count && b->ext.fence_result == QD_FENCE_FAILED; i++) {
+		const struct qd_eventlog_event *e = &s->event[i].data;
+
+		if (e->writer == id && e->number && e->wall_ms / 1000 >= b->ext.fence_wall_s)
+			return false;
+	}
+	return b->ext.fence_victim != 0;
+}
+
 /* Add what a node's slot shows. `decoded` is the result of qd_slots_decode_for_display() for it. */
 static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_slot *decoded,
 		      uint32_t id)
@@ -111,7 +127,7 @@ static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_s
 	if (b.state == QD_STATE_EVICTED)
 		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted",
 			       "the quorum disk holds an eviction notice", 0);
-	else if (b.ext.fence_victim)
+	else if (fence_result_is_news(s, id, &b))
 		add_slot_event(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
 			       fenced ? "node-fenced" : "fencing-failed",
 			       fenced ? "the slot records the node as fenced"

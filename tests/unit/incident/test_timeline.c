@@ -157,6 +157,24 @@ TEST(last_words_come_from_the_slot, begin)
 	assert_timeline(1, "started node-evicted self-fenced");
 }
 
+TEST(failed_fencing_comes_from_the_slot_only_if_the_log_ends_before_it, begin)
+{
+	const struct qd_block block = { .node_id = 1,
+					.writer_id = 1,
+					.state = QD_STATE_RUN,
+					.has_ext = true,
+					.ext = { .fence_victim = 2,
+						 .fence_result = QD_FENCE_FAILED,
+						 .fence_wall_s = NIGHT + 10 } };
+
+	qd_block_encode(&block, area.bytes + QD_SLOT_BYTES, QD_SLOT_BYTES);
+	put(1, NIGHT + 5, "a", 0, 0);
+	put(2, NIGHT + 11, "b", 0, 0);
+	assert_timeline(1, "a fencing-failed b");
+	put(1, NIGHT + 10, "node-back", 0, 0);
+	assert_timeline(1, "a node-back b");
+}
+
 TEST(damaged_and_foreign_events_are_counted, begin)
 {
 	put(1, NIGHT, "a", 0, 0);
