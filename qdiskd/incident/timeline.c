@@ -13,8 +13,9 @@
 #include "client/exit_status.h"
 #include "client/text.h"
 
-#define PER_SLOT 8u    /* upper limit of the events derived from one slot */
-#define SAME_MS	 5000u /* matching events this close in time are duplicates */
+#define PER_SLOT 8u	/* upper limit of the events derived from one slot */
+#define SAME_MS	 5000u	/* matching events this close in time are duplicates */
+#define LATE_MS	 15000u /* a slow disk may deliver a heartbeat this late */
 
 static struct qd_eventlog_event *event_add(struct timeline *s)
 {
@@ -155,6 +156,33 @@ static void read_slots(struct timeline *s, const struct tool_area *area)
 
 /* ---- Clocks ---- */
 
+/* Return true if any node reported a late request at about the time of this event. */
+static bool disk_was_late(const struct timeline *s, const struct qd_eventlog_event *e)
+{
+	for (const struct timeline_event *o = s->event; o < s->event + s->count; o++) {
+		if (o->data.wall_ms + LATE_MS > e->wall_ms &&
+		    e->wall_ms + LATE_MS > o->data.wall_ms &&
+		    event_is(o, "disk-hangs disk-answers "))
+			return true;
+	}
+	return false;
+}
+
+/* A node compares its clock with a peer's last heartbeat. If the disk delivers that heartbeat late,
+ * the node's clock only seems to be ahead, so discard such comparisons. */
+static void late_comparisons_discard(struct timeline *s)
+{
+	for (uint32_t i = 0; i < s->count; i++) {
+		struct qd_eventlog_event *e = &s->event[i].data;
+
+		if (e->ahead_s > 0 && e->ahead_s <= (int32_t)(LATE_MS / 1000) &&
+		    disk_was_late(s, e)) {
+			e->clock_node = 0;
+			e->ahead_s = 0;
+		}
+	}
+}
+
 /* Return the node's newest event that contains a clock comparison, or NULL. */
 static const struct qd_eventlog_event *last_clock_comparison(const struct timeline *s,
 							     uint32_t writer)
@@ -277,6 +305,7 @@ int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32
 		    (s->clock_node != local_id && writer < s->clock_node))
 			s->clock_node = writer;
 	}
+	late_comparisons_discard(s);
 	clocks_compare(s);
 	for (uint32_t i = 0; i < s->count; i++)
 		s->event[i].at_ms = time_of(s, &s->event[i].data);

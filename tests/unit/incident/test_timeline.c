@@ -103,6 +103,18 @@ TEST(clocks_are_compared_over_others, begin)
 	assert_int_equal(timeline.event[2].at_ms, (NIGHT + 3) * 1000ull);
 }
 
+TEST(late_heartbeat_is_no_clock_offset, begin)
+{
+	put(2, NIGHT, "a", 1, 0);
+	put(1, NIGHT + 100, "disk-hangs", 0, 0);
+	put(2, NIGHT + 101, "b", 1, 3);
+	assert_timeline(1, "a disk-hangs b");
+	is(timeline.node[1].ahead_s, 0);
+	put(2, NIGHT + 200, "c", 1, 3);
+	assert_timeline(1, "a b disk-hangs c");
+	is(timeline.node[1].ahead_s, 3);
+}
+
 CASE(timeline_uses_the_clock_of_the_local_node, begin, put(1, NIGHT + 1, "a", 0, 0),
      put(2, NIGHT + 100 + 2, "b", 1, 100), assert_timeline(2, "a b"),
      is(timeline.event[1].at_ms, (NIGHT + 102) * 1000ull),
