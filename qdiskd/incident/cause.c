@@ -11,6 +11,8 @@
 #define HEARTBEAT_PRECISION_MS 1300u
 /* Both sides of a partition are expected to notice it within this time. */
 #define PARTITION_MS 20000u
+/* This many late requests are not a single interruption, which can delay several at once. */
+#define SERIES_MIN 5u
 
 /* What follows these events on a node may be their consequence, and is not taken for a cause. */
 #define VERDICT REMOVAL "node-dead fence-requested corosync-killed self-fenced "
@@ -166,6 +168,23 @@ static struct cause first_fault(const struct incident *i, uint32_t id, bool harm
 			return c;
 	}
 	return (struct cause){ .event = NULL };
+}
+
+/* Return the node's first fault, which did no harm. A series of late requests is a slow disk. */
+static struct cause harmless_fault(const struct incident *i, uint32_t id)
+{
+	const struct timeline_event *slow = incident_event(i, id, "disk-slow ");
+	struct cause c = first_fault(i, id, /* harmful */ false, /* outage */ false);
+	uint32_t late = 0;
+
+	for_each_event (e, i)
+		late += e->data.node == id && event_is(e, "disk-answers ");
+	if (c.kind == CAUSE_DISK_ACCESS && slow && late >= SERIES_MIN &&
+	    !incident_event(i, id, "disk-errors disk-lost ")) {
+		c.kind = CAUSE_DISK_SLOW;
+		c.end_ms = condition_end_ms(i->timeline, slow, HAS_SLOW_DISK);
+	}
+	return c;
 }
 
 /* ---- Causes that concern several nodes ---- */
@@ -402,7 +421,7 @@ void causes_find(const struct incident *i, struct causes *ret)
 
 	/* No node was lost, so report the faults that had no such effect. */
 	for_each_node (id, incident_affected(i))
-		add(ret, first_fault(i, id, /* harmful */ false, /* outage */ false));
+		add(ret, harmless_fault(i, id));
 	if (!ret->count)
 		add(ret, (struct cause){ .nodes = qd_bit(first->data.node), .event = first });
 }

@@ -125,7 +125,8 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	c = main_cause(&all);
 	if (c->kind == CAUSE_BLACKOUT || !(fenced | failed | reset) ||
 	    (c->kind == CAUSE_DISK_OUTAGE && !fencing_follows(i, c))) {
-		ADD("%s %s", kinds[c->kind].title, NAMES(c->nodes));
+		ADD("%s %s", kinds[c->kind].title,
+		    NAMES(c->kind == CAUSE_DISK_SLOW ? incident_nodes(i, "disk-slow ") : c->nodes));
 		return c == all.cause ? i->from_ms : timeline_event_start_ms(c->event);
 	}
 	if (fenced)

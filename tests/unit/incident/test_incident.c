@@ -373,6 +373,28 @@ TEST(node_lacks_the_disk_after_the_outage_has_ended_for_its_peer, pair)
 	assert_true(node_state_at(&timeline, 1, ms(140)) & LACKS_DISK);
 }
 
+/* Each node has this many requests that take a second. */
+static void late_requests(unsigned count)
+{
+	for (uint8_t id = 1; id <= 2; id++) {
+		for (unsigned n = 0; n < count; n++) {
+			put(100 + 2 * n, id, "disk-hangs", id);
+			put(101 + 2 * n, id, "disk-answers", id);
+			if (n == 0)
+				put(101, id, "disk-slow", id);
+		}
+		put(130, id, "disk-latency-ok", id);
+	}
+}
+
+CASE(series_of_late_requests_is_a_slow_disk, pair, late_requests(10),
+     assert_causes(3, "disk-slow+disk-slow"),
+     assert_string_equal(title, "The quorum disk was slow for n1 and n2"),
+     has(text, "slow for n1 from 22:15:00 to 22:15:30."))
+
+CASE(single_late_request_is_an_interruption, pair, late_requests(1),
+     assert_causes(3, "disk-access+disk-access"))
+
 /* ---- Quorum ---- */
 
 TEST(quorum_is_unknown_during_a_pause_that_only_a_peer_recorded, pair)
