@@ -142,13 +142,71 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 
 /* ---- The causes ---- */
 
+/* Return true if the node has left the corosync membership of another node. */
+static bool has_left(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		if (qd_has(e->left, id))
+			return true;
+	}
+	return false;
+}
+
+/* Return the start of the node's next daemon if only qdiskd has failed, and otherwise NULL. */
+static const struct timeline_event *daemon_restart(const struct incident *i, const struct cause *c)
+{
+	const uint32_t id = qd_lowest(c->nodes);
+	const struct timeline_event *e = incident_event(i, id, "started ");
+
+	if (!e || e < c->event || !e->unclean_start || e->data.detail.reason != QD_STARTED_AGAIN)
+		return NULL;
+	return has_left(i, id) ? NULL : e;
+}
+
+/* Return true if the node's heartbeats have not resumed, and it has been a member ever since. */
+static bool is_silent_member(const struct incident *i, const struct cause *c)
+{
+	const struct timeline *s = i->timeline;
+
+	for (const struct timeline_event *e = c->event; e < s->event + s->count; e++) {
+		if ((e->left & c->nodes) ||
+		    (qd_has(c->nodes, e->data.node) && event_is(e, "started node-back node-dead ")))
+			return false;
+	}
+	return (s->members & c->nodes) && event_is(c->event, SILENCE);
+}
+
+/* Return true if the node had lost quorum in a separation before its heartbeats stopped. */
+static bool was_outvoted(const struct incident *i, const struct cause *c)
+{
+	for_each_event (e, i) {
+		if (e < c->event && qd_has(c->nodes, e->data.writer) &&
+		    (e->left || event_is(e, "quorum-lost ")) && (e->conditions & IS_INQUORATE))
+			return event_is(c->event, SILENCE) && has_left(i, e->data.writer);
+	}
+	return false;
+}
+
 static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
 {
-	const struct timeline_event *e = c->event;
+	const struct timeline_event *e = c->event, *restart = daemon_restart(i, c);
 	const char *name = NAMES(c->nodes);
 
+	if (restart) {
+		ADD(" qdiskd on %s crashed, hung or was killed, and started again at %s. The machine did not reboot.",
+		    name, TIME(restart->at_ms));
+		return;
+	}
+	if (was_outvoted(i, c)) {
+		ADD(" The heartbeats of %s stopped afterward, as they do if Pacemaker fences it.",
+		    name);
+		return;
+	}
 	ADD(" Unknown:");
-	if (e->left & c->nodes)
+	if (is_silent_member(i, c))
+		ADD(" %s writes no heartbeats but is still a corosync member, as after the loss of its storage path or a hang of qdiskd.",
+		    name);
+	else if (e->left & c->nodes)
 		ADD(" %s left the corosync membership at %s; the node or the network failed.", name,
 		    TIME(e->at_ms));
 	else if (event_is(e, SILENCE))
@@ -357,6 +415,25 @@ static void describe_reaction(const struct incident *i, uint32_t id, char *text)
 		ADD(" %s read its eviction and began to rejoin, without a reset.", NAME(id));
 }
 
+/* qdiskd does not learn of every fencing by Pacemaker, so name the nodes that may have had one. */
+static void describe_missing_fencing(const struct incident *i, char *text)
+{
+	qd_mask lost = 0;
+
+	for_each_node (id, incident_affected(i) & ~incident_nodes(i, "stopping ")) {
+		const struct timeline_event *start = incident_event(i, id, "started ");
+		const bool rebooted = start && start->unclean_start &&
+				      start->data.detail.reason == QD_STARTED_BOOT;
+
+		if (has_left(i, id) && (rebooted || (!start && incident_event(i, id, SILENCE))))
+			lost |= qd_bit(id);
+	}
+	if (lost)
+		ADD(" qdiskd recorded no fencing, but Pacemaker may have fenced %s.", NAMES(lost));
+	else
+		ADD(" No fencing is recorded.");
+}
+
 static void describe_effects(const struct incident *i, char *text)
 {
 	const qd_mask nodes = timeline_nodes(i->timeline);
@@ -376,7 +453,7 @@ static void describe_effects(const struct incident *i, char *text)
 		describe_reaction(i, id, text);
 	}
 	if (!incident_nodes(i, FENCING "fence-confirmed fence-reported "))
-		ADD(" No fencing is recorded.");
+		describe_missing_fencing(i, text);
 }
 
 /* ---- The remedy ---- */
@@ -401,8 +478,13 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 
 	switch (c->kind) {
 	case CAUSE_UNKNOWN:
-		ADD(" Read the journal of %s (`journalctl -b -1 -e` after a reboot) and `%s`.",
-		    names, history);
+		if (daemon_restart(i, c))
+			ADD(" Run `journalctl -u qdiskd` on %s.", names);
+		else if (is_silent_member(i, c))
+			ADD(" Run `qdisk-tool why` on %s.", names);
+		else
+			ADD(" Read the journal of %s (`journalctl -b -1 -e` after a reboot) and `%s`.",
+			    names, history);
 		break;
 	case CAUSE_BLACKOUT:
 		ADD(" Read each node's journal (`journalctl -b -1 -e` after a reboot).");

@@ -45,6 +45,8 @@ void now_finish_timeline(struct timeline *s, json_object *status, uint64_t now_m
 				    reply_string(node, "name"));
 	}
 
+	s->members = now_members(status);
+
 	/* The journal has no heartbeats, but the daemon that wrote its last event may still run. */
 	if (s->from_journal && last && last->data.writer == local_id && now_quorum(status) &&
 	    last->at_ms + (uint64_t)reply_number(status, "uptime_ms") >= now_ms)

@@ -43,6 +43,7 @@ struct timeline {
 	uint32_t clock_node; /* has the reference clock; 0 if there are no events */
 	struct timeline_node node[QD_NODE_MAX]; /* indexed by node ID - 1 */
 	uint64_t now_ms;			/* when the timeline was read */
+	qd_mask members;   /* the local node's corosync membership at that time; 0 if unknown */
 	bool from_journal; /* the events come from the local journal instead of the disk */
 	enum { STORAGE_DEVICE, STORAGE_FILE } storage; /* the kind of quorum disk */
 };

@@ -217,6 +217,50 @@ CASE(remedy_for_a_file_names_the_nfs_server, pair, timeline.storage = STORAGE_FI
      has(text, "from 22:15:00 to 22:15:15."), has(text, "Check the NFS server"),
      lacks(text, "multipath"))
 
+TEST(killed_daemon_is_not_taken_for_a_power_failure, pair)
+{
+	heartbeats_until(100, 1);
+	start(102, 1, QD_STARTED_AGAIN);
+	membership(102, 1, 3, true);
+	assert_causes(3, "unknown");
+	has(text, "qdiskd on n1 crashed, hung or was killed, and started again at 22:15:02.");
+	has(text, "No fencing is recorded.\nAction: Run `journalctl -u qdiskd` on n1.");
+}
+
+TEST(member_without_heartbeats_is_not_taken_for_a_power_failure, pair)
+{
+	heartbeats_until(100, 1);
+	put(106, 2, "node-timed-out", 1);
+	timeline.members = 3;
+	assert_causes(2, "unknown");
+	has(text, "n1 writes no heartbeats but is still a corosync member");
+	has(text, "Action: Run `qdisk-tool why` on n1.");
+}
+
+TEST(node_that_has_rebooted_and_rejoined_may_have_been_fenced, pair)
+{
+	dies(100, 1, 2);
+	membership(106, 2, 2, true);
+	start(120, 1, QD_STARTED_BOOT);
+	timeline.members = 3;
+	assert_causes(3, "unknown");
+	has(text, "as after a power failure");
+	has(text, "Pacemaker may have fenced n1.");
+}
+
+TEST(end_of_the_loser_of_a_partition_is_not_taken_for_a_power_failure, pair)
+{
+	membership(100, 1, 1, true);
+	membership(100.1, 2, 2, true); /* corosync reports the quorum separately */
+	state[1].flags = QD_EVENT_CONNECTED;
+	put(100.1, 2, "quorum-lost", 2);
+	dies(102, 2, 1);
+	put(105, 1, "node-evicted", 2);
+	assert_causes(1, "partition+unknown");
+	lacks(text, "power failure");
+	has(text, "Pacemaker may have fenced n2.");
+}
+
 /* ---- Causes ---- */
 
 CASE(crash_is_not_blamed_on_the_network, pair, dies(100, 1, 2), membership(104, 2, 2, true),
