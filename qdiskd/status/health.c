@@ -1254,6 +1254,19 @@ static bool node_failure_stops_all(const struct status_snapshot *s)
 	return stops_without_quorum(s) && worst_node_failure(s, s->corosync.members).waits;
 }
 
+/* Return true if a member that still counts as running is more than halfway to its timeout. */
+static bool member_falls_silent(const struct status_snapshot *s)
+{
+	const qd_mask peers = s->outage.active ? 0 : running(s) & ~qd_bit(s->node_id);
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
+		if (qd_has(peers, s->node[i].id) &&
+		    s->node[i].missed > MAX(s->timings.tko / 2, STATUS_MISSED_MAX))
+			return true;
+	}
+	return false;
+}
+
 /* Write "safe" and "verdict". `harm` is the worst that any single failure would do. */
 static void put_verdict(struct out *o, const struct status_snapshot *s, bool known, enum harm harm)
 {
@@ -1285,6 +1298,9 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 			    "cannot be assessed: 'qdisk-tool check' reports an error.");
 	} else if (election_runs(s)) {
 		qd_text_add(text, sizeof(text), "cannot be assessed: a master is being elected.");
+	} else if (member_falls_silent(s)) {
+		qd_text_add(text, sizeof(text),
+			    "cannot be assessed: a member is missing its heartbeats.");
 	} else if (node_failure_stops_all(s)) {
 		qd_text_add(text, sizeof(text), "would INTERRUPT ALL SERVICES if a node failed.");
 	} else {

@@ -469,6 +469,15 @@ TEST(there_is_no_countdown_if_path_timeout_is_never, setup)
 	assert_shows("n1 will be fenced");
 }
 
+TEST(member_that_is_halfway_to_its_timeout_prevents_a_promise, setup)
+{
+	two_nodes();
+	snapshot.node[1].missed = snapshot.timings.tko / 2;
+	assert_shows("would survive");
+	snapshot.node[1].missed++;
+	assert_shows("cannot be assessed: a member is missing its heartbeats.");
+}
+
 CASE(status_names_each_link_that_is_down, setup, all_healthy(), snapshot.link_down[0] = 2,
      snapshot.link_down[3] = 6,
      assert_shows("  ! a corosync link is down: link 0 to n2; link 3 to n2 and n3\n"))
