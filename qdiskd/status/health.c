@@ -1198,6 +1198,26 @@ const struct problem_type problem_types[] = {
 
 /* ---- The assessment ---- */
 
+/* Append what the state of the disk may change about an outcome, although that is not certain. */
+static void add_reservation(char *text, size_t size, const struct status_snapshot *s,
+			    enum loss loss, const struct outcome *o)
+{
+	const qd_mask side = o->one_wins ? qd_bit(qd_lowest(o->quorate)) : o->quorate;
+
+	if (loss == LOSS_DISK || loss == LOSS_PATH || o->waits)
+		return;
+
+	/* The vote for a new membership takes several reads and writes. */
+	if (side && votes_of(s, side) < s->corosync.quorum &&
+	    latency_p99_us(s) > 2000 * (uint64_t)s->timings.interval_ms)
+		qd_text_add(text, size, "; the slow disk may interrupt quorum");
+
+	/* A peer without the disk enters outage mode when it is alone, if it is ready for that. */
+	if (!side && o->node && (o->stop & s->corosync.disk_failed) && s->node_count == 2 &&
+	    s->outage.possible && s->suspension == STATUS_NOT_SUSPENDED)
+		qd_text_add(text, size, "; it may regain quorum by fencing");
+}
+
 /* Write the members "then" and "down_s" of a prediction. */
 static void put_result(struct out *o, const struct status_snapshot *s, enum loss loss,
 		       const struct outcome *out, uint64_t now_ms)
@@ -1213,6 +1233,7 @@ static void put_result(struct out *o, const struct status_snapshot *s, enum loss
 		add_interruption(text, sizeof(text), s, now_ms, down_s);
 		put_number(o, "down_s", down_s);
 	}
+	add_reservation(text, sizeof(text), s, loss, out);
 	if (loss == LOSS_NETWORK && s->shared_interface[0])
 		qd_text_add(
 			text, sizeof(text), "; the quorum disk uses %s too%s", s->shared_interface,

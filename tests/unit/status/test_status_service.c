@@ -363,6 +363,15 @@ CASE(idle_peer_interrupts_the_services_of_a_node_without_the_disk, pair_serves_o
 CASE(slow_disk_leaves_only_a_minimum, pair_serves_on_n1, snapshot.latencies.write.p99_us = 900000,
      expect(SURVIVES, ALL), has(reply, "down at least 7 s (the disk is slow)"),
      lacks(reply, "about 7 s"))
+CASE(very_slow_disk_may_interrupt_quorum, pair_serves_on_n1,
+     snapshot.latencies.write.p99_us = 300000, expect(SURVIVES, ALL), lacks(reply, "may interrupt"),
+     snapshot.latencies.write.p99_us = 900000, expect(SURVIVES, ALL),
+     has(reply, "\"n1 keeps quorum with 2 of 3 votes; the slow disk may interrupt quorum\""),
+     has(reply, "\"n1 and n2 keep quorum with 2 of 3 votes\""))
+CASE(peer_without_the_disk_may_regain_quorum_by_fencing, pair_serves_on_n1,
+     snapshot.corosync.disk_failed = N2, expect(FAILS, "node disk network "),
+     has(reply, "(2 needed); it may regain quorum by fencing"), snapshot.outage.possible = false,
+     expect(FAILS, "node disk network "), lacks(reply, "may regain"))
 CASE(election_suspends_the_verdict, pair_serves_on_n1, snapshot.master = 0,
      expect("cannot be assessed: a master is being elected", ALL),
      has(reply, "down at least 7 s (there is no master yet)"))
