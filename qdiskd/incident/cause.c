@@ -204,6 +204,19 @@ static uint64_t outage_end_ms(const struct timeline *s, const struct timeline_ev
 	return own_ms;
 }
 
+/*
+ * Return the nodes without the disk. The writer of `outage` has lacked it since `first`. If outage mode
+ * began only much later, the members that left meanwhile may have had the disk all along.
+ */
+static qd_mask outage_nodes(const struct timeline_event *first, const struct timeline_event *outage)
+{
+	const bool began_late = !(first->conditions & IN_DISK_OUTAGE) &&
+				event_is(outage, "disk-lost-for-all ") &&
+				outage->at_ms > first->at_ms + PARTITION_MS;
+
+	return (began_late ? outage : first)->data.members | qd_bit(outage->data.writer);
+}
+
 /* Find a disk outage. It may have begun long before the incident. */
 static struct cause disk_outage(const struct incident *i)
 {
@@ -222,8 +235,7 @@ static struct cause disk_outage(const struct incident *i)
 			*first = e;
 		if (*first && at >= i->first && (e->conditions & IN_DISK_OUTAGE))
 			return (struct cause){ .kind = CAUSE_DISK_OUTAGE,
-					       .nodes = (*first)->data.members |
-							qd_bit(e->data.writer),
+					       .nodes = outage_nodes(*first, e),
 					       .event = *first,
 					       .end_ms = outage_end_ms(s, e) };
 	}

@@ -359,6 +359,9 @@ static void describe_quorum_loss(const struct incident *i, uint32_t id, char *te
 		if (lost && (e->conditions & IS_QUORATE)) {
 			ADD(" %s had no quorum from %s to %s.", NAME(id), TIME(lost->at_ms),
 			    TIME(e->at_ms));
+			if ((lost->conditions & HAS_SLOW_DISK) &&
+			    !(lost->conditions & IN_DISK_OUTAGE))
+				ADD(" Its quorum disk was slow.");
 			return;
 		}
 		if (!lost && (e->conditions & IS_INQUORATE) &&

@@ -439,6 +439,27 @@ CASE(series_of_late_requests_is_a_slow_disk, pair, late_requests(10),
 CASE(single_late_request_is_an_interruption, pair, late_requests(1),
      assert_causes(3, "disk-access+disk-access"))
 
+TEST(node_that_had_the_disk_until_it_failed_is_not_part_of_the_outage, pair)
+{
+	put(100, 2, "disk-errors", 2);
+	put(105, 2, "disk-lost", 2);
+	heartbeats_until(118, 1);
+	membership(124, 2, 2, false);
+	put(124, 2, "disk-lost-for-all", 2);
+	assert_causes(2, "disk-outage+unknown");
+	has(text, "unavailable to n2 from 22:15:00");
+}
+
+TEST(slow_disk_is_mentioned_with_the_loss_of_quorum, pair)
+{
+	put(95, 2, "disk-slow", 2);
+	dies(100, 1, 2);
+	membership(108, 2, 2, false);
+	membership(118, 2, 2, true);
+	assert_causes(2, "disk-slow, unknown");
+	has(text, "n2 had no quorum from 22:15:08 to 22:15:18. Its quorum disk was slow.");
+}
+
 /* ---- Quorum ---- */
 
 TEST(quorum_is_unknown_during_a_pause_that_only_a_peer_recorded, pair)
