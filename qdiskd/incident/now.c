@@ -63,7 +63,9 @@ static void describe_node(json_object *status, json_object *node, char *text)
 	const bool disk_ok = strcmp(reply_string(node, "disk"), "ok") == 0;
 
 	if (id == reply_factor(status, "node_id")) {
-		if (!disk_ok)
+		if (strcmp(reply_string(node, "disk"), "HANGS") == 0)
+			ADD(" %s is waiting for the quorum disk to respond.", name);
+		else if (!disk_ok)
 			ADD(" %s cannot use the quorum disk.", name);
 	} else if (!qd_has(now_members(status), id)) {
 		ADD(disk_ok ? " %s is not a known member, but has recently written heartbeats."

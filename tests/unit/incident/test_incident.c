@@ -502,6 +502,17 @@ CASE(quorum_is_unknown_across_missing_events, pair, state[0].number++, put(100, 
 CASE(present_is_unknown_without_a_daemon, pair, assert_false(now_describe(&timeline, NULL, text)),
      has(text, "Now: unknown"), now_on_n2("'quorate':true"), has(text, "quorum state is unknown"))
 
+TEST(late_request_does_not_make_the_disk_unusable, pair)
+{
+	json_object *status = json_tokener_parse(
+		"{'node_id':2,'node_name':'n2','nodes':[{'id':2,'name':'n2','disk':'HANGS'}]}");
+
+	(void)now_describe(&timeline, status, text);
+	json_object_put(status);
+	has(text, "n2 is waiting for the quorum disk");
+	lacks(text, "cannot use");
+}
+
 /* ---- Grouping ---- */
 
 CASE(later_loss_of_another_node_is_another_incident, trio, dies(100, 2, 1), dies(127, 1, 3),
