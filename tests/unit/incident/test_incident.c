@@ -626,6 +626,16 @@ TEST(return_of_a_fenced_node_is_no_cause_of_the_next_incident, pair)
 	assert_causes(3, "unknown, disk-access");
 }
 
+TEST(incident_continues_until_the_fenced_node_has_left_the_membership, pair)
+{
+	dies(100, 2, 1);
+	put(104, 1, "node-fenced", 2);
+	put(120, 1, "disk-hangs", 1);
+	put(121, 1, "disk-answers", 1);
+	membership(130, 1, 1, true);
+	assert_causes(1, "unknown");
+}
+
 TEST(node_that_is_fenced_for_having_left_belongs_to_the_partition, pair)
 {
 	membership(100, 1, 1, true);

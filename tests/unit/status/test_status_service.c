@@ -384,6 +384,9 @@ CASE(node_without_the_disk_is_fenced_only_with_a_path_timeout, pair_serves_on_n1
      expect(SURVIVES, ALL), has(reply, "that node keeps quorum, and is not fenced"),
      snapshot.delays.path_ms = 150000, expect(SURVIVES, ALL),
      has(reply, "that node keeps quorum, and is fenced after 150 s"))
+CASE(node_without_the_disk_is_not_fenced_during_a_window, pair_serves_on_n1,
+     snapshot.delays.path_ms = 150000, snapshot.maintenance_s = 600, expect(SURVIVES, ALL),
+     has(reply, "that node keeps quorum, and is not fenced"))
 CASE(disk_on_the_interface_of_corosync_fails_with_the_network, pair_on_one_interface,
      expect(SURVIVES, ALL),
      has(reply, "n1 or n2 " PAUSE "; services down about 15 s; the quorum disk uses eth0 too\""),
