@@ -206,7 +206,7 @@ int helper_power_fencing(char **args)
 		const unsigned long number = strtoul(*id, NULL, 10);
 
 		if (number < 1 || number > QD_NODE_MAX)
-			helper_fail("%s is not a node ID from 1 to %u", *id, QD_NODE_MAX);
+			helper_fail("%s is not a node ID from 1 to %d", *id, QD_NODE_MAX);
 		nodes |= qd_bit((uint32_t)number);
 	}
 	if (!fence_pacemaker_powers_off(session_get(), &cib, nodes))
