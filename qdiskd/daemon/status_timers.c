@@ -25,11 +25,21 @@ static bool evictions_matter(const struct qd_state *s)
 static bool awaits_verdict(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = &s->peer[id - 1];
+	const bool fenced = m->fenced && m->fenced_incarnation == m->block.incarnation;
 
 	if (!m->missed || !m->heartbeat_seen || !m->readable || m->block.state == QD_STATE_NONE)
 		return false;
-	return !m->left_cleanly && !m->dead && !qd_peer_evicted(m) && !m->fenced &&
+	return !m->left_cleanly && !m->dead && !qd_peer_evicted(m) && !fenced &&
 	       !qd_has(s->split_disk_peers, id);
+}
+
+/* Return the timer of a member that has reported the loss of the disk. */
+static struct status_timer path_timer(const struct qd_state *s, uint32_t id)
+{
+	if (s->params.path_timeout_ms == UINT64_MAX) /* "never" */
+		return (struct status_timer){ .kind = STATUS_TIMER_NONE };
+	return (struct status_timer){ STATUS_TIMER_PATH, s->params.node_id,
+				      qd_path_timeout_end_ms(s, id) };
 }
 
 static struct status_timer peer_timer(const struct qd_state *s, uint32_t id, uint64_t now_ms)
@@ -45,8 +55,7 @@ static struct status_timer peer_timer(const struct qd_state *s, uint32_t id, uin
 	if (!evictions_matter(s) || !awaits_verdict(s, id))
 		return (struct status_timer){ .kind = STATUS_TIMER_NONE };
 	if (qd_has(s->cs.members & s->cs.disk_failed, id))
-		return (struct status_timer){ STATUS_TIMER_PATH, self,
-					      qd_path_timeout_end_ms(s, id) };
+		return path_timer(s, id);
 	if (m->timed_out && corosync_runs)
 		return (struct status_timer){ STATUS_TIMER_DAEMON, self,
 					      MAX(silence_end_ms, window_end_ms) };

@@ -1101,8 +1101,6 @@ static void find_countdown(struct problem_search *f)
 
 		if (timer->kind == STATUS_TIMER_NONE)
 			continue;
-		if (timer->kind == STATUS_TIMER_PATH && s->delays.path_ms == UINT64_MAX)
-			continue; /* path_timeout is "never" */
 		f->node = s->node[i].id;
 		f->timer_ms = timer->due_ms;
 		qd_text_add_time(left, sizeof(left), MAX(timer->due_ms, f->now_ms) - f->now_ms);

@@ -458,17 +458,6 @@ TEST(countdown_names_the_command_and_is_not_hidden_by_a_window, setup)
 	assert_shows("Reason: new switch\n");
 }
 
-TEST(there_is_no_countdown_if_path_timeout_is_never, setup)
-{
-	two_nodes();
-	snapshot.fences = true;
-	snapshot.delays.path_ms = UINT64_MAX;
-	snapshot.node[0].timer = (struct status_timer){ STATUS_TIMER_PATH, 2, NOW_MS };
-	assert_does_not_show("will be fenced");
-	snapshot.node[0].timer.kind = STATUS_TIMER_DAEMON;
-	assert_shows("n1 will be fenced");
-}
-
 TEST(member_that_is_halfway_to_its_timeout_prevents_a_promise, setup)
 {
 	two_nodes();
