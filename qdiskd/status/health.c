@@ -1089,8 +1089,8 @@ static void find_countdown(struct problem_search *f)
 		[STATUS_TIMER_PATH] = "it has lost the quorum disk (path_timeout)",
 		[STATUS_TIMER_DAEMON] = "its qdiskd has stopped without a shutdown, or hangs",
 		[STATUS_TIMER_WINDOW] = "it has failed and the maintenance window ends then",
-		[STATUS_TIMER_SELF_FENCE] = "it has lost the quorum disk and no other node "
-					    "confirms that it may keep running",
+		[STATUS_TIMER_SELF_FENCE] =
+			"it has lost the quorum disk and no other node confirms that it may keep running",
 	};
 	const struct status_snapshot *s = f->s;
 	char name[STATUS_NAME_LEN];
