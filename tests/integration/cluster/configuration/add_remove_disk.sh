@@ -513,7 +513,7 @@ set_fails_if_a_node_does_not_get_the_file() {
 	manager_is crm
 	files_remember
 	node_exec 1 sed -i '2i exit 0' /usr/sbin/crm
-	fails set reboot=0 --yes --timeout 5
+	fails set reboot=1 --yes --timeout 5
 	output_has 'the nodes are using different settings'
 	output_has 'the previous configuration is active again'
 	files_are_unchanged
