@@ -260,8 +260,8 @@ static int pacemaker_confirm(uint32_t node_id, const char *node)
 	return TOOL_OK;
 }
 
-/* Ask whether to give up the data of these nodes. No option answers this question, because a script
- * that confirms a fencing must not discard data. */
+/* Ask whether this node may start without the newer data on these nodes. No option answers this
+ * question, because a script that confirms a fencing must not discard data. */
 static bool discard_confirmed(const char *nodes)
 {
 	(void)fputs("WARNING: this node's data may be outdated. If it starts now, newer data on ",

@@ -66,7 +66,7 @@ static void waits_for(struct sim_world *w, const struct sim_node *n, qd_mask awa
 	EXPECT(w->stats.fences == fences, "a node is fenced");
 }
 
-/* Node 2 stops, and node 1 goes on alone and stops later. */
+/* Stop node 2 first, so that node 1 is the last quorate node when it stops too. */
 static void node_1_runs_last(struct sim_world *w, struct sim_setup s, bool clean)
 {
 	sim_stage(w, s);
