@@ -345,6 +345,9 @@ bool qd_runs_without_disk(const struct qd_state *state);
  */
 bool qd_in_outage_mode(const struct qd_state *state);
 
+/** Return true if a test message has been under way for so long that corosync's traffic has stopped. */
+bool qd_traffic_stalled(const struct qd_state *s, uint64_t now_ms);
+
 /**
  * Get the nodes outside this partition that may be quorate in outage mode. Until they have rejoined,
  * been fenced or written otherwise, this node neither casts the vote nor acts as master.

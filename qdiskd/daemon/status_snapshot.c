@@ -361,6 +361,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->write_times = d->engine.writes.latency.times;
 	s->io_since_ms =
 		d->engine.reads.since_ms ? d->engine.reads.since_ms : d->engine.writes.since_ms;
+	s->traffic_stalled = qd_traffic_stalled(state, now_ms);
 	restart_fill(d);
 	s->storage = d->unfencing.status;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);

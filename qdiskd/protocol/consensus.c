@@ -22,7 +22,7 @@
 /* Return true if the other node of a pair is silent both on the network and on the disk. */
 static bool only_peer_is_silent(const struct qd_state *s, uint64_t now_ms)
 {
-	if (s->cs.members != s->params.nodes || !traffic_stalled(s, now_ms))
+	if (s->cs.members != s->params.nodes || !qd_traffic_stalled(s, now_ms))
 		return false;
 
 	/* Missing heartbeats mean nothing unless this node's own I/O works. */

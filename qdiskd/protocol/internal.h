@@ -536,9 +536,6 @@ qd_mask partition_rivals(const struct qd_state *s);
  */
 uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool freezes);
 
-/** Return true if a test message has been under way for so long that corosync's traffic has stopped. */
-bool traffic_stalled(const struct qd_state *s, uint64_t now_ms);
-
 /**
  * Return the running node in whose favor the last master has stepped down, or 0 if there is none.
  */

@@ -90,7 +90,7 @@ static uint32_t stall_ms(const struct qd_state *s)
 	return token_ms > heartbeats_ms ? token_ms : heartbeats_ms;
 }
 
-bool traffic_stalled(const struct qd_state *s, uint64_t now_ms)
+bool qd_traffic_stalled(const struct qd_state *s, uint64_t now_ms)
 {
 	return s->cs.test_sent_ms && !s->cs.syncing && now_ms >= s->cs.test_sent_ms + stall_ms(s);
 }
@@ -112,7 +112,7 @@ static bool all_members_write_heartbeats(const struct qd_state *s)
 static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_partition *p = &s->partition;
-	const bool stalled = traffic_stalled(s, in->now_ms);
+	const bool stalled = qd_traffic_stalled(s, in->now_ms);
 	const bool begun = p->nodes && qd_ring_id_equal(p->ring, s->cs.ring);
 
 	if (stalled)
@@ -400,7 +400,7 @@ static void late_membership_step(struct qd_state *s, uint64_t now_ms, struct qd_
 	const qd_mask candidates = departed & ~restarted_nodes(s, departed);
 
 	/* If the traffic flows, the peers have rejoined and their blocks are outdated. */
-	if (s->role != QD_STATE_MASTER || !candidates || !traffic_stalled(s, now_ms)) {
+	if (s->role != QD_STATE_MASTER || !candidates || !qd_traffic_stalled(s, now_ms)) {
 		p->departed_ms = 0;
 		return;
 	}

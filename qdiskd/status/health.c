@@ -78,6 +78,21 @@ static qd_mask running(const struct status_snapshot *s)
 	return nodes & s->corosync.members;
 }
 
+/* Return the node of a pair that has lost the disk, but would get the vote in outage mode once it has
+ * fenced its peer; or 0. */
+static qd_mask diskless_heir(const struct status_snapshot *s)
+{
+	if (s->node_count != 2 || !s->outage.possible)
+		return 0;
+	return s->corosync.disk_failed & s->corosync.members;
+}
+
+/* Return the members whose qdiskd could cast the vote after the next failure. */
+static qd_mask voters(const struct status_snapshot *s)
+{
+	return running(s) | diskless_heir(s);
+}
+
 /*
  * Predict which nodes of `side` would be quorate if they formed a partition. If `disk` is true,
  * include the quorum disk's votes for the nodes that would cast them.
@@ -85,7 +100,7 @@ static qd_mask running(const struct status_snapshot *s)
 static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask side, bool disk)
 {
 	uint32_t votes = votes_of(s, side);
-	qd_mask helped = disk && !s->corosync.device_disabled ? side & running(s) : 0;
+	qd_mask helped = disk && !s->corosync.device_disabled ? side & voters(s) : 0;
 	struct outcome o = { .possible = true };
 
 	/* Without the disk, the vote requires a majority of the nodes, or one node of a pair. */
@@ -110,7 +125,8 @@ static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask
 static bool waits_for_fencing(const struct status_snapshot *s, qd_mask side)
 {
 	if (s->node_count == 2)
-		return s->outage.active && !(s->outage.stopped & ~side);
+		return (s->outage.active || (side & diskless_heir(s))) &&
+		       !(s->outage.stopped & ~side);
 	return s->outage.possible && 2 * votes_of(s, side) < votes_of(s, UINT64_MAX);
 }
 
@@ -131,7 +147,7 @@ static void services_check(const struct status_snapshot *s, qd_mask lost, struct
 	if (o->quorate)
 		o->obstacle = service_obstacle(s, (struct aftermath){ .survivors = o->quorate,
 								      .lost = lost,
-								      .daemons = running(s) });
+								      .daemons = voters(s) });
 }
 
 /* Return the nodes that are known to run services. */
@@ -355,9 +371,19 @@ uint64_t status_io_in_flight_ms(const struct status_snapshot *s, uint64_t now_ms
 	return s->io_since_ms ? now_ms - s->io_since_ms : 0;
 }
 
+static uint32_t latency_p99_us(const struct status_snapshot *s)
+{
+	return MAX(s->latencies.read.p99_us, s->latencies.write.p99_us);
+}
+
+/* On a disk that is known to be slow, a request of the usual length does not count as hanging. */
 static bool io_hangs(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return status_io_in_flight_ms(s, now_ms) > 2 * (uint64_t)s->timings.interval_ms;
+	const uint64_t interval_ms = s->timings.interval_ms;
+	const uint64_t usual_ms =
+		MIN(2 * (latency_p99_us(s) / 1000ull), interval_ms * s->timings.tko);
+
+	return status_io_in_flight_ms(s, now_ms) > MAX(2 * interval_ms, usual_ms);
 }
 
 bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms)
@@ -372,11 +398,6 @@ static bool disk_unavailable(const struct status_snapshot *s, uint64_t now_ms)
 	return s->failing.error || s->outage.active ||
 	       status_io_in_flight_ms(s, now_ms) >
 		       (uint64_t)s->timings.interval_ms * s->timings.tko;
-}
-
-static uint32_t latency_p99_us(const struct status_snapshot *s)
-{
-	return MAX(s->latencies.read.p99_us, s->latencies.write.p99_us);
 }
 
 static bool disk_is_slow(const struct status_snapshot *s)
@@ -1127,6 +1148,16 @@ static void find_links(struct problem_search *f)
 			"a corosync link is down: %s", links);
 }
 
+static void find_stall(struct problem_search *f)
+{
+	if (f->s->traffic_stalled && f->s->corosync.connected)
+		add_problem(
+			f, WARNING,
+			"run this command again in a few seconds; corosync either recovers "
+			"or forms a new membership",
+			"corosync's traffic has stalled, so a node or the network may have just failed");
+}
+
 static void find_strays(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -1157,6 +1188,7 @@ const struct problem_type problem_types[] = {
 	/* This waits for a node that boots a moment later. */
 	{ "outdated", .find = find_outdated, .logged = true, .log_after_s = 5 },
 	{ "quorum", .find = find_quorum },
+	{ "traffic-stalled", .find = find_stall },
 	{ "unfencing", .find = find_unfencing },
 	{ "storage-access", .find = find_storage_access, .logged = true,
 	  .begin_event = "fence-device-down", .end_event = "fence-device-up" },
@@ -1209,11 +1241,6 @@ static void add_reservation(char *text, size_t size, const struct status_snapsho
 	if (side && votes_of(s, side) < s->corosync.quorum &&
 	    latency_p99_us(s) > 2000 * (uint64_t)s->timings.interval_ms)
 		qd_text_add(text, size, "; the slow disk may interrupt quorum");
-
-	/* A peer without the disk enters outage mode when it is alone, if it is ready for that. */
-	if (!side && o->node && (o->stop & s->corosync.disk_failed) && s->node_count == 2 &&
-	    s->outage.possible && s->suspension == STATUS_NOT_SUSPENDED)
-		qd_text_add(text, size, "; it may regain quorum by fencing");
 }
 
 /* Write the members "then" and "down_s" of a prediction. */
@@ -1300,6 +1327,9 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->strays || s->two_node ||
 		   takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
+	} else if (s->traffic_stalled) {
+		qd_text_add(text, sizeof(text),
+			    "cannot be assessed: a failure may be in progress.");
 	} else if (s->unreadable_slots) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: a slot on the quorum disk is corrupt.");

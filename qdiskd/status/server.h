@@ -211,6 +211,7 @@ struct status_snapshot {
 	uint64_t file_read_s;	   /* wall-clock time at which it was read */
 	uint32_t maintenance_s;	   /* time left in the maintenance window; 0 if there is none */
 	char maintenance_reason[STATUS_WINDOW_REASON_LEN]; /* the administrator's; "" if unknown */
+	bool traffic_stalled;				   /* see qd_traffic_stalled() */
 	qd_mask link_down[QD_LINKS_MAX];   /* the peers that each corosync link does not reach */
 	qd_mask strays;			   /* nodes that write heartbeats, but are not configured */
 	char stray_name[QD_NODE_NAME_LEN]; /* what the first of them calls itself */

@@ -368,10 +368,35 @@ CASE(very_slow_disk_may_interrupt_quorum, pair_serves_on_n1,
      snapshot.latencies.write.p99_us = 900000, expect(SURVIVES, ALL),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes; the slow disk may interrupt quorum\""),
      has(reply, "\"n1 and n2 keep quorum with 2 of 3 votes\""))
-CASE(peer_without_the_disk_may_regain_quorum_by_fencing, pair_serves_on_n1,
-     snapshot.corosync.disk_failed = N2, expect(FAILS, "node disk network "),
-     has(reply, "(2 needed); it may regain quorum by fencing"), snapshot.outage.possible = false,
-     expect(FAILS, "node disk network "), lacks(reply, "may regain"))
+CASE(peer_without_the_disk_takes_over_after_fencing, pair_serves_on_n1,
+     snapshot.corosync.disk_failed = N2, expect(SURVIVES, ALL),
+     has(reply, "\"n2 " PAUSE "; services down about 14 s\""),
+     has(reply, "\"n1 keeps quorum with 2 of 3 votes\""),
+     has(reply, "\"n1 keeps quorum with 2 of 3 votes, n2 loses it\""))
+CASE(peer_without_the_disk_needs_outage_mode_to_take_over, pair_serves_on_n1,
+     snapshot.corosync.disk_failed = N2, snapshot.outage.possible = false,
+     expect(FAILS, "node disk network "))
+CASE(peer_without_the_disk_needs_fencing_to_take_over, pair_serves_on_n1,
+     snapshot.corosync.disk_failed = N2, snapshot.suspension = STATUS_SUSPENDED_DISABLED,
+     cluster->fencing_disabled = true, expect(FAILS, "node disk network "))
+CASE(stalled_traffic_suspends_the_verdict, pair_serves_on_n1, snapshot.traffic_stalled = true,
+     expect("cannot be assessed: a failure may be in progress", ALL),
+     has(reply, "\"traffic-stalled\""))
+
+TEST(usual_request_on_a_slow_disk_does_not_hang, pair_serves_on_n1)
+{
+	snapshot.io_since_ms = NOW_MS - 600;
+	expect(SURVIVES, ALL);
+	has(reply, "\"disk-hangs\"");
+	snapshot.latencies.write.p99_us = 400000;
+	expect(SURVIVES, ALL);
+	has(reply, "\"disk-slow\"");
+	lacks(reply, "\"disk-hangs\"");
+	snapshot.io_since_ms = NOW_MS - 900;
+	expect(SURVIVES, ALL);
+	has(reply, "\"disk-hangs\"");
+}
+
 CASE(election_suspends_the_verdict, pair_serves_on_n1, snapshot.master = 0,
      expect("cannot be assessed: a master is being elected", ALL),
      has(reply, "down at least 7 s (there is no master yet)"))
