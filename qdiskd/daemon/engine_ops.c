@@ -312,7 +312,7 @@ int engine_ops_open(struct daemon *d)
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
 	qd_engine_init(&d->engine, &d->engine_ops.table, &d->params, &d->disk.label,
 		       d->disk.device.sector_size, qd_label_capacity(&d->disk.label));
-	booted = instance_first_since_boot(RUN_DIR "/has-run");
+	booted = instance_first_since_boot(HAS_RUN_FILE);
 	qd_engine_set_booted(&d->engine, booted);
 	if (memory)
 		qd_engine_set_memory(&d->engine, memory);

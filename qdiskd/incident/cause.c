@@ -375,11 +375,11 @@ static bool ended_together(const struct incident *i, qd_mask nodes)
 	    (nodes_running_before(i->timeline, &i->timeline->event[i->first]) & ~nodes))
 		return false;
 	for_each_event (e, i) {
-		if (event_is(e, "started ")) {
-			if (e->unclean_start && e->data.detail.reason == QD_STARTED_AGAIN)
-				return false; /* the machine has not booted */
+		if (qd_has(nodes, e->data.node) && (e->unclean_start || event_is(e, SILENCE)) &&
+		    node_kept_running(i->timeline, e->data.node, e))
+			return false;
+		if (event_is(e, "started "))
 			restarted |= qd_bit(e->data.writer);
-		}
 		if (e->data.number && event_losses(e) && !qd_has(restarted, e->data.writer))
 			return false;
 	}

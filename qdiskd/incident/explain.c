@@ -111,12 +111,23 @@ static bool fencing_follows(const struct incident *i, const struct cause *c)
 	return false;
 }
 
+/* Return the incident's first event that shows that the node was really fenced, or NULL. */
+static const struct timeline_event *first_fencing(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		if (e->data.node == id && is_real_fencing(i, e))
+			return e;
+	}
+	return NULL;
+}
+
 uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	const qd_mask newly_fenced = fenced_nodes(i) & ~incident_lost_earlier(i);
 	const qd_mask fenced = newly_fenced ? newly_fenced : fenced_nodes(i);
 	const qd_mask failed = incident_nodes(i, "fencing-failed "),
 		      reset = incident_nodes(i, "self-fenced ");
+	const struct timeline_event *named;
 	const struct cause *c;
 	struct causes all;
 
@@ -127,17 +138,21 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	    (c->kind == CAUSE_DISK_OUTAGE && !fencing_follows(i, c))) {
 		ADD("%s %s", kinds[c->kind].title,
 		    NAMES(c->kind == CAUSE_DISK_SLOW ? incident_nodes(i, "disk-slow ") : c->nodes));
-		return c == all.cause ? i->from_ms : timeline_event_start_ms(c->event);
+		return timeline_event_start_ms(c->event);
 	}
-	if (fenced)
+	if (fenced) {
 		ADD("%s %s fenced", NAMES(fenced), fenced & (fenced - 1) ? "were" : "was");
-	else if (failed)
+		named = first_fencing(i, qd_lowest(fenced));
+	} else if (failed) {
 		ADD("Fencing of %s failed", NAMES(failed));
-	else
+		named = incident_event(i, qd_lowest(failed), "fencing-failed ");
+	} else {
 		ADD("%s self-fenced", NAMES(reset));
+		named = incident_event(i, qd_lowest(reset), "self-fenced ");
+	}
 	if (all.cause[0].kind == CAUSE_DISK_OUTAGE)
 		ADD(" after the quorum disk became unavailable");
-	return i->from_ms;
+	return named->at_ms;
 }
 
 /* ---- The causes ---- */
@@ -169,11 +184,25 @@ static bool is_silent_member(const struct incident *i, const struct cause *c)
 	const struct timeline *s = i->timeline;
 
 	for (const struct timeline_event *e = c->event; e < s->event + s->count; e++) {
-		if ((e->left & c->nodes) ||
-		    (qd_has(c->nodes, e->data.node) && event_is(e, "started node-back node-dead ")))
+		const bool own = qd_has(c->nodes, e->data.node);
+
+		if ((e->left & c->nodes) || (own && event_is(e, "started node-back ")))
+			return false;
+
+		/* qdiskd may notice the death of a node before corosync does. */
+		if (own && event_is(e, "node-dead ") &&
+		    (!s->leave_ms ||
+		     timeline_event_start_ms(e) + s->leave_ms + RECENT_MS > s->now_ms))
 			return false;
 	}
 	return (s->members & c->nodes) && event_is(c->event, SILENCE);
+}
+
+/* Return true if only the node's heartbeats have stopped, and not its machine. */
+static bool is_silent_machine(const struct incident *i, const struct cause *c)
+{
+	return event_is(c->event, SILENCE) &&
+	       node_kept_running(i->timeline, qd_lowest(c->nodes), c->event);
 }
 
 /* Return true if the node had lost quorum in a separation before its heartbeats stopped. */
@@ -190,11 +219,17 @@ static bool was_outvoted(const struct incident *i, const struct cause *c)
 static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
 {
 	const struct timeline_event *e = c->event, *restart = daemon_restart(i, c);
-	const char *name = NAMES(c->nodes);
+	const char *name = NAMES(c->nodes),
+		   *about = event_is(e, "node-timed-out ") ? "before" : "at about";
 
 	if (restart) {
 		ADD(" qdiskd on %s crashed, hung or was killed, and started again at %s. The machine did not reboot.",
 		    name, TIME(restart->at_ms));
+		return;
+	}
+	if (is_silent_machine(i, c)) {
+		ADD(" The heartbeats of %s stopped %s %s, but the machine kept running. qdiskd hung, was killed or lost the disk.",
+		    name, about, START(e));
 		return;
 	}
 	if (was_outvoted(i, c)) {
@@ -211,7 +246,7 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		    TIME(e->at_ms));
 	else if (event_is(e, SILENCE))
 		ADD(" the heartbeats of %s stopped %s %s, as after a power failure, a crash, a reset or the loss of its storage path.",
-		    name, event_is(e, "node-timed-out ") ? "before" : "at about", START(e));
+		    name, about, START(e));
 	else if (e->unclean_start)
 		ADD(" qdiskd started on %s at %s, with no record of how its previous run ended.",
 		    name, TIME(e->at_ms));
@@ -256,7 +291,7 @@ static void explain_condition(const struct incident *i, const struct cause *c, c
 	if (c->end_ms)
 		ADD(" to %s.", TIME(c->end_ms));
 	else
-		ADD("; no recovery is recorded.");
+		ADD("; no end is recorded.");
 	if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
 		ADD(" Its cluster network failed too.");
 }
@@ -346,8 +381,11 @@ static bool kept_quorum(const struct incident *i, uint32_t id)
 	       !incident_event(i, id, SILENCE REMOVAL "quorum-lost stopping corosync-lost ");
 }
 
-/* Describe a node's first loss of quorum. A daemon that starts without quorum has lost nothing. */
-static void describe_quorum_loss(const struct incident *i, uint32_t id, char *text)
+/*
+ * Describe a node's first loss of quorum. A daemon that starts without quorum has lost nothing. If
+ * other nodes have `kept` quorum, the loss is not worth a mention for a node that then went down.
+ */
+static void describe_quorum_loss(const struct incident *i, uint32_t id, qd_mask kept, char *text)
 {
 	const struct timeline_event *lost = NULL;
 
@@ -368,18 +406,8 @@ static void describe_quorum_loss(const struct incident *i, uint32_t id, char *te
 		    (e->left || event_is(e, "quorum-lost ")))
 			lost = e;
 	}
-	if (lost)
+	if (lost && !(kept && incident_event(i, id, "last-heartbeat node-fenced ")))
 		ADD(" %s lost quorum at %s.", NAME(id), TIME(lost->at_ms));
-}
-
-/* Return the incident's first event that shows that the node was really fenced, or NULL. */
-static const struct timeline_event *first_fencing(const struct incident *i, uint32_t id)
-{
-	for_each_event (e, i) {
-		if (e->data.node == id && is_real_fencing(i, e))
-			return e;
-	}
-	return NULL;
 }
 
 /* Describe what the other nodes did to a node. Of repeated attempts, only the first is mentioned. */
@@ -390,7 +418,7 @@ static void describe_removal(const struct incident *i, uint32_t id, char *text)
 	if ((e = incident_event(i, id, "fencing-failed ")))
 		ADD(" %s failed to fence %s at %s.", NAME(e->data.writer), NAME(id),
 		    TIME(e->at_ms));
-	else if (!fenced && (e = incident_event(i, id, "node-evicted ")))
+	else if (!fenced && !has_left(i, id) && (e = incident_event(i, id, "node-evicted ")))
 		ADD(" %s evicted %s at %s.", NAME(e->data.writer), NAME(id), TIME(e->at_ms));
 	if ((e = incident_event(i, id, "fence-confirmed ")))
 		ADD(" At %s, an administrator on %s confirmed that %s was powered off.",
@@ -418,23 +446,44 @@ static void describe_reaction(const struct incident *i, uint32_t id, char *text)
 		ADD(" %s read its eviction and began to rejoin, without a reset.", NAME(id));
 }
 
-/* qdiskd does not learn of every fencing by Pacemaker, so name the nodes that may have had one. */
-static void describe_missing_fencing(const struct incident *i, char *text)
+/* Return true if the incident ends with the node in a state for which Pacemaker fences it. */
+static bool is_due_for_fencing(const struct incident *i, uint32_t id)
 {
-	qd_mask lost = 0;
+	bool away = false, failed = false;
 
-	for_each_node (id, incident_affected(i) & ~incident_nodes(i, "stopping ")) {
-		const struct timeline_event *start = incident_event(i, id, "started ");
-		const bool rebooted = start && start->unclean_start &&
-				      start->data.detail.reason == QD_STARTED_BOOT;
-
-		if (has_left(i, id) && (rebooted || (!start && incident_event(i, id, SILENCE))))
-			lost |= qd_bit(id);
+	for_each_event (e, i) {
+		away = qd_has(e->left, id) || (away && !qd_has(e->joined, id));
+		if (e->data.node != id)
+			continue;
+		if (event_is(e, "corosync-lost corosync-killed node-dead fence-requested "))
+			failed = true;
+		else if (event_is(e, "corosync-back node-back started "))
+			failed = false;
 	}
-	if (lost)
-		ADD(" qdiskd recorded no fencing, but Pacemaker may have fenced %s.", NAMES(lost));
-	else
-		ADD(" No fencing is recorded.");
+	return away || failed;
+}
+
+/*
+ * qdiskd learns of a fencing only when it is complete, and not of every one. The lack of a record
+ * therefore proves nothing, so name those of the `nodes` that may be affected.
+ */
+static void describe_possible_fencing(const struct incident *i, qd_mask nodes, char *text)
+{
+	qd_mask rebooted = 0, due = 0;
+
+	for_each_node (id, nodes & ~incident_nodes(i, FENCING
+						   "fence-confirmed fence-reported stopping ")) {
+		const struct timeline_event *start = incident_event(i, id, "started ");
+
+		if (start && start->unclean_start && start->data.detail.reason == QD_STARTED_BOOT)
+			rebooted |= has_left(i, id) ? qd_bit(id) : 0;
+		else if (is_due_for_fencing(i, id))
+			due |= qd_bit(id);
+	}
+	if (rebooted)
+		ADD(" Pacemaker may have fenced %s.", NAMES(rebooted));
+	if (due)
+		ADD(" Fencing of %s may be in progress or complete.", NAMES(due));
 }
 
 static void describe_effects(const struct incident *i, char *text)
@@ -448,15 +497,14 @@ static void describe_effects(const struct incident *i, char *text)
 	if (kept)
 		ADD(" %s kept quorum.", NAMES(kept));
 	for_each_node (id, nodes)
-		describe_quorum_loss(i, id, text);
+		describe_quorum_loss(i, id, kept, text);
 	if (strlen(text) == before)
 		ADD(" No loss of quorum is recorded.");
 	for_each_node (id, nodes) {
 		describe_removal(i, id, text);
 		describe_reaction(i, id, text);
 	}
-	if (!incident_nodes(i, FENCING "fence-confirmed fence-reported "))
-		describe_missing_fencing(i, text);
+	describe_possible_fencing(i, incident_affected(i) & ~kept, text);
 }
 
 /* ---- The remedy ---- */
@@ -481,13 +529,15 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 
 	switch (c->kind) {
 	case CAUSE_UNKNOWN:
-		if (daemon_restart(i, c))
+		if (daemon_restart(i, c) || is_silent_machine(i, c))
 			ADD(" Run `journalctl -u qdiskd` on %s.", names);
 		else if (is_silent_member(i, c))
 			ADD(" Run `qdisk-tool why` on %s.", names);
+		else if (fenced_nodes(i) & c->nodes)
+			ADD(" Read the journal of %s (`journalctl -b -1 -e` after a reboot).",
+			    names);
 		else
-			ADD(" Read the journal of %s (`journalctl -b -1 -e` after a reboot) and `%s`.",
-			    names, history);
+			ADD(" Read the journal of %s, and run `%s`.", names, history);
 		break;
 	case CAUSE_BLACKOUT:
 		ADD(" Read each node's journal (`journalctl -b -1 -e` after a reboot).");

@@ -10,7 +10,8 @@
 /**
  * Write a one-line summary without markup, such as "n2 was fenced".
  *
- * @return when the failure that it names began, in milliseconds since the epoch
+ * @return the time of the event that it names, in milliseconds since the epoch. For a fencing, this
+ *         is the time of its first record.
  */
 uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
 

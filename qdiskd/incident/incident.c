@@ -123,6 +123,7 @@ struct grouping {
 	qd_mask reported;    /* nodes whose loss has been reported since their last start */
 	/* The remaining members concern the newest incident. */
 	qd_mask lost;
+	qd_mask may_be_fenced; /* those that left a membership, or were condemned in another way */
 	uint64_t first_loss_ms;
 	bool began_with_stop;
 	bool had_removal; /* a node was fenced, or has started again */
@@ -237,7 +238,7 @@ static void incident_begin(struct grouping *g, const struct timeline *s, uint32_
 		memmove(g->list, g->list + 1, --g->count * sizeof(*g->list));
 	g->list[g->count++] =
 		(struct incident){ .timeline = s, .first = at, .from_ms = UINT64_MAX };
-	g->lost = 0;
+	g->lost = g->may_be_fenced = 0;
 	g->had_removal = false;
 	memset(g->health.missed_by, 0, sizeof(g->health.missed_by));
 }
@@ -260,6 +261,7 @@ static void incident_extend(struct grouping *g, uint32_t at)
 			g->recovered_ms[id - 1] = 0;
 	}
 	g->lost |= event_losses(e);
+	g->may_be_fenced |= event_is(e, "node-timed-out ") ? e->left : event_losses(e);
 	g->had_removal |= event_is(e, "node-fenced started ");
 }
 
@@ -279,7 +281,8 @@ static void track_nodes(struct grouping *g, const struct timeline *s, uint32_t a
 	}
 	for_each_node (id, event_returns(e)) {
 		if (!g->recovered_ms[id - 1])
-			g->recovered_ms[id - 1] = e->at_ms + REJOINED_MS;
+			g->recovered_ms[id - 1] =
+				e->at_ms + (qd_has(g->may_be_fenced, id) ? REJOINED_MS : 0);
 	}
 }
 
@@ -355,6 +358,27 @@ qd_mask incident_lost_earlier(const struct incident *i)
 			nodes |= qd_bit(e->data.node);
 	}
 	return nodes;
+}
+
+bool node_kept_running(const struct timeline *s, uint32_t id, const struct timeline_event *since)
+{
+	const uint64_t up_since_ms = s->node[id - 1].up_since_ms;
+	bool watched = true; /* the writer of `since` has run, with the node as a member */
+
+	if (up_since_ms && !event_is_new_daemon(since) &&
+	    up_since_ms < timeline_event_start_ms(since))
+		return true;
+	for (const struct timeline_event *e = since; e < s->event + s->count; e++) {
+		if (e->data.node == id && event_is(e, "started "))
+			return e->data.detail.reason == QD_STARTED_AGAIN;
+		if (e->data.writer != since->data.writer)
+			continue;
+		if (qd_has(e->left, id) || event_is(e, "started "))
+			watched = false;
+		if (watched && e->data.node == id && event_is(e, "node-back "))
+			return true;
+	}
+	return false;
 }
 
 bool incident_lost_a_node(const struct incident *i)

@@ -55,6 +55,10 @@ qd_mask incident_affected(const struct incident *i);
  */
 qd_mask incident_lost_earlier(const struct incident *i);
 
+/** Return true if the node's machine is known to have survived the event `since` without a reboot. */
+bool node_kept_running(const struct timeline *timeline, uint32_t id,
+		       const struct timeline_event *since);
+
 /** Return true if a node was removed, or its daemon ended without a clean stop. */
 bool incident_lost_a_node(const struct incident *i);
 

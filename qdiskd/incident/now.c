@@ -68,8 +68,8 @@ static void describe_node(json_object *status, json_object *node, char *text)
 		else if (!disk_ok)
 			ADD(" %s cannot use the quorum disk.", name);
 	} else if (!qd_has(now_members(status), id)) {
-		ADD(disk_ok ? " %s is not a known member, but has recently written heartbeats."
-			    : " The state of %s is unknown; do not assume that it is powered off.",
+		ADD(disk_ok ? " %s has recently written heartbeats."
+			    : " Do not assume that %s is powered off.",
 		    name);
 	}
 }
@@ -93,21 +93,22 @@ bool now_describe(const struct timeline *timeline, json_object *status, char tex
 	const char *local = reply_string(status, "node_name");
 	json_object *nodes = reply_get(status, "nodes");
 	char names[TIMELINE_NAMES_LEN];
+	size_t plain;
 
 	text[0] = '\0';
 	if (!status)
-		ADD("Now: unknown, because no qdiskd that uses this quorum disk responds on this host.");
+		ADD("Now: unknown, because no qdiskd for this quorum disk responds on this host.");
 	else if (!now_quorum(status))
 		ADD("Now: qdiskd on %s cannot reach corosync, so the quorum state is unknown.",
 		    local);
 	else
-		ADD("Now: %s is %s; its membership is %s.", local,
-		    quorum_state_name(now_quorum(status)),
+		ADD("Now: %s is %s (members: %s).", local, quorum_state_name(now_quorum(status)),
 		    timeline_node_names(timeline, now_members(status), names));
+	plain = strlen(text);
 	describe_wait(status, text);
 	for (size_t n = 0; n < reply_count(nodes); n++)
 		describe_node(status, json_object_array_get_idx(nodes, n), text);
-	if (problems)
+	if (problems && strlen(text) == plain)
 		ADD(" See `qdisk-tool status`.");
 	return now_quorum(status) == IS_QUORATE && !problems;
 }

@@ -68,10 +68,10 @@ static void incident_show(FILE *out, const struct report *r, const struct incide
 {
 	uint64_t edge_ms = (i->to_ms - i->from_ms) / 12 + 1000;
 	char text[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
-	const uint64_t began_ms = incident_title(i, text);
+	const uint64_t at_ms = incident_title(i, text);
 
 	tool_html(out, first ? "<h1>%s</h1>\n" : "<section>\n<h2>%s</h2>\n", text);
-	tool_html(out, "<p class=\"when\">%s</p>\n", tool_time(DATE, began_ms, at));
+	tool_html(out, "<p class=\"when\">%s</p>\n", tool_time(DATE, at_ms, at));
 	if (first)
 		summary_show(out, r);
 	incident_explain(i, text);

@@ -348,6 +348,19 @@ static void add_last_heartbeat(struct timeline *s, uint32_t id, const struct tim
 		};
 }
 
+/* Return true if the node's last cycle is overdue, by the local clock or by the record of a peer. */
+static bool has_timed_out(const struct timeline *s, uint32_t id)
+{
+	const struct timeline_node *n = &s->node[id - 1];
+	const uint64_t due_ms = n->current.at_ms + n->heartbeat_timeout_ms;
+
+	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
+		if (e->data.node == id && e->at_ms > due_ms && event_is(e, "node-timed-out "))
+			return true;
+	}
+	return due_ms + SAME_MS < s->now_ms;
+}
+
 void timeline_finish(struct timeline *s, uint64_t now_ms, qd_mask running)
 {
 	const struct timeline_event *end = s->event + s->count;
@@ -364,8 +377,7 @@ void timeline_finish(struct timeline *s, uint64_t now_ms, qd_mask running)
 		if (start && start->unclean_start && n->previous.at_ms &&
 		    n->previous.at_ms < start->at_ms)
 			add_last_heartbeat(s, id, start, n->previous.at_ms);
-		if (n->current.at_ms && !qd_has(running, id) &&
-		    n->current.at_ms + n->heartbeat_timeout_ms + SAME_MS < now_ms)
+		if (n->current.at_ms && !qd_has(running, id) && has_timed_out(s, id))
 			add_last_heartbeat(s, id, end, n->current.at_ms);
 	}
 	qsort(s->event, s->count, sizeof(*s->event), by_time);

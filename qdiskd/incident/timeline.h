@@ -34,6 +34,7 @@ struct timeline_node {
 	int64_t ahead_s;  /* how far its clock was last ahead of the reference clock */
 	struct last_cycle current, previous; /* of its newest daemon, and of the one before */
 	uint64_t heartbeat_timeout_ms;	     /* as advertised in its slot */
+	uint64_t up_since_ms; /* the machine is known to have run since then; 0 if unknown */
 };
 
 /** The events of all nodes in chronological order. */
@@ -44,6 +45,7 @@ struct timeline {
 	struct timeline_node node[QD_NODE_MAX]; /* indexed by node ID - 1 */
 	uint64_t now_ms;			/* when the timeline was read */
 	qd_mask members;   /* the local node's corosync membership at that time; 0 if unknown */
+	uint64_t leave_ms; /* how long corosync needs to remove a dead member; 0 if unknown */
 	bool from_journal; /* the events come from the local journal instead of the disk */
 	enum { STORAGE_DEVICE, STORAGE_FILE } storage; /* the kind of quorum disk */
 };

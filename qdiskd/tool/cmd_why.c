@@ -10,6 +10,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "corosync/cs.h"
+#include "daemon/process.h"
 #include "incident/explain.h"
 #include "incident/history.h"
 #include "incident/incident_json.h"
@@ -23,6 +25,7 @@
 #include "client/text.h"
 
 #define TIMEOUT_MS	3000u
+#define COROSYNC_MS	1000u
 #define HUNG_MS		2000   /* the daemon's I/O counts as hung after this time */
 #define REPORT_PERIOD_S 86400u /* the period that the HTML report covers by default */
 #define DATE		"%A, %-d %B %Y, %H:%M:%S"
@@ -131,9 +134,10 @@ struct why {
 	enum { WHY_LAST, WHY_EVENTS, WHY_PAGE, WHY_JSON } what;
 	const char *node;    /* node ID or name; NULL for all nodes */
 	json_object *status; /* of the local daemon, if it uses the disk in question; else NULL */
-	uint64_t now_ms;     /* when the status was received */
-	bool all;	     /* report all incidents since since_s, instead of the last one */
-	bool verbose;	     /* add the events and, if there is a node of interest, its cycles */
+	struct qd_cs_config corosync; /* all zero if the local corosync does not respond */
+	uint64_t now_ms;	      /* when the status was received */
+	bool all;     /* report all incidents since since_s, instead of the last one */
+	bool verbose; /* add the events and, if there is a node of interest, its cycles */
 	uint64_t since_s, now_s; /* seconds since the epoch, by the local clock */
 };
 
@@ -174,10 +178,9 @@ static uint32_t incidents_select(const struct timeline *timeline, const struct w
 static void headline_add(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	char title[INCIDENT_TEXT_LEN], at[TOOL_TIME_LEN];
-	const uint64_t began_ms = incident_title(i, title);
+	const uint64_t at_ms = incident_title(i, title);
 
-	qd_text_add(text, INCIDENT_TEXT_LEN, "%s (incident of %s).", title,
-		    tool_time(SHORT_DATE, began_ms, at));
+	qd_text_add(text, INCIDENT_TEXT_LEN, "%s (%s).", title, tool_time(SHORT_DATE, at_ms, at));
 }
 
 /* Mention the recent loss of a node, which a harmless later incident would otherwise hide. */
@@ -377,7 +380,10 @@ static int events_read(const struct options *o, const struct why *why, struct to
 		return TOOL_OK;
 	rc = disk_read(o, why, area);
 	if (rc == TOOL_OK)
-		rc = timeline_read(area, (uint32_t)reply_factor(why->status, "node_id"), timeline);
+		rc = timeline_read(area,
+				   why->status ? (uint32_t)reply_factor(why->status, "node_id")
+					       : why->corosync.node_id,
+				   timeline);
 	if (rc == TOOL_OK || wants_cycles(why))
 		return rc;
 	if (o->where && !why->status)
@@ -389,6 +395,21 @@ static int events_read(const struct options *o, const struct why *why, struct to
 		"the journal has no readable events of qdiskd either; run 'qdisk-tool status', or try another node");
 }
 
+/* Add what the local corosync and this machine know, which does not depend on a working qdiskd. */
+static void host_facts_add(const struct qd_cs_config *corosync, const struct tool_area *area,
+			   struct timeline *timeline)
+{
+	const char *cluster = area->label.cluster;
+	struct stat first_start;
+
+	if (!qd_bit(corosync->node_id) || (*cluster && strcmp(cluster, corosync->cluster) != 0))
+		return;
+	timeline->leave_ms = (uint64_t)corosync->token_ms + corosync->consensus_ms;
+	if (stat(HAS_RUN_FILE, &first_start) == 0)
+		timeline->node[corosync->node_id - 1].up_since_ms =
+			(uint64_t)first_start.st_mtime * 1000;
+}
+
 static int records_read(const struct options *o, const struct why *why, struct tool_area *area,
 			struct timeline *timeline)
 {
@@ -398,6 +419,7 @@ static int records_read(const struct options *o, const struct why *why, struct t
 	if (rc != TOOL_OK)
 		return rc;
 	timeline->storage = path[0] && !is_device(path) ? STORAGE_FILE : STORAGE_DEVICE;
+	host_facts_add(&why->corosync, area, timeline);
 	now_finish_timeline(timeline, why->status, why->now_ms);
 	return TOOL_OK;
 }
@@ -459,11 +481,14 @@ int tool_why(const struct options *o)
 	static struct tool_area area; /* large */
 	static struct timeline timeline;
 	struct why why = why_of(o);
+	char ignored[CS_ERROR_LEN];
 	struct timespec now;
 	int rc;
 
 	if (!options_valid(o, &why))
 		return TOOL_USAGE;
+	if (cs_config_read(COROSYNC_MS, &why.corosync, ignored, sizeof(ignored)) != 0)
+		memset(&why.corosync, 0, sizeof(why.corosync));
 	why.status = status_get(o);
 	(void)clock_gettime(CLOCK_REALTIME, &now);
 	why.now_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;

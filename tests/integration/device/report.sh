@@ -48,7 +48,7 @@ first_lines() {
 	want_rc 0 && want_stderr_empty || return 1
 	lines | grep -qx 'node 2 was fenced' || because "no title: $(lines | head -40)" || return 1
 	lines | grep -q '^Now: unknown, ' || because "no present state" || return 1
-	lines | grep -q '^Cause: The quorum disk was unavailable to node 2 from ..:..:..; no recovery' || because "no cause" || return 1
+	lines | grep -q '^Cause: The quorum disk was unavailable to node 2 from ..:..:..; no end' || because "no cause" || return 1
 	lines | grep -q '^Effect: .* node 2 was fenced no later than ' || because "no effect"
 }
 check report_summarizes_incident_node_and_cause first_lines
@@ -58,7 +58,7 @@ in_words() {
 	want_rc 2 && want_stderr_has "unknown node" || return 1
 	run "$tool" why 2 -c "$dev"
 	want_rc 0 || return 1
-	grep -q '^node 2 was fenced (incident of ' "$tmp/stdout" &&
+	grep -q '^node 2 was fenced ([-0-9]* [:0-9]*)' "$tmp/stdout" &&
 		grep -q '^Cause:  The quorum disk was unavailable to node 2 from ' "$tmp/stdout" &&
 		grep -q '^Now:    unknown, ' "$tmp/stdout" &&
 		! grep -qE '.{101}|disk-hangs' "$tmp/stdout" || because "$(cat "$tmp/stdout")" || return 1
@@ -95,8 +95,8 @@ check report_states_that_period_had_no_incident quiet
 later_fault() {
 	event 1 5 disk-hangs 1 "quorum disk does not answer" || return 1
 	run "$tool" why -c "$dev"
-	grep -q '^The quorum disk was unavailable to node 1 (incident of ' "$tmp/stdout" &&
-		grep -q '^Before: node 2 was fenced (incident of ' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
+	grep -q '^The quorum disk was unavailable to node 1 ([-0-9]* [:0-9]*)' "$tmp/stdout" &&
+		grep -q '^Before: node 2 was fenced ([-0-9]* [:0-9]*)' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
 }
 check newest_incident_is_the_headline_and_a_recent_fencing_is_mentioned later_fault
 

@@ -20,6 +20,7 @@ static struct timeline_event events[128];
 static struct timeline timeline;
 static struct incident incidents[INCIDENTS_MAX];
 static struct qd_eventlog_event state[3]; /* what each node records with its next event */
+static uint64_t title_ms;
 static char title[INCIDENT_TEXT_LEN], text[INCIDENT_TEXT_LEN];
 
 static uint64_t ms(double at_s)
@@ -106,7 +107,7 @@ static void assert_causes(qd_mask running, const char *expected)
 				    : i ? ", "
 					: "",
 				    cause_name(all.cause[n].kind), all.cause[n].guess ? "?" : "");
-		(void)incident_title(&incidents[i], title);
+		title_ms = incident_title(&incidents[i], title);
 		incident_explain(&incidents[i], text);
 	}
 	assert_string_equal(found, expected);
@@ -162,7 +163,7 @@ TEST(node_that_stays_off_after_a_blackout_is_not_reported_as_quorate, pair)
 	lacks(text, "was fenced");
 	now_on_n2("'connected':true,'members':[2]");
 	has(text, "Now: n2 is inquorate");
-	has(text, "The state of n1 is unknown");
+	has(text, "Do not assume that n1 is powered off.");
 }
 
 TEST(loss_of_quorum_during_a_disk_outage_is_reported_with_the_outage, pair)
@@ -209,7 +210,7 @@ TEST(node_that_boots_before_a_slow_agent_returns_is_not_reported_as_off, pair)
 	assert_causes(3, "unknown");
 	assert_quorum(2, "quorate 98, unknown 100, quorate 122");
 	now_on_n2("'connected':true,'quorate':true,'members':[1,2]");
-	assert_string_equal(text, "Now: n2 is quorate; its membership is n1 and n2.");
+	assert_string_equal(text, "Now: n2 is quorate (members: n1 and n2).");
 }
 
 CASE(remedy_for_a_file_names_the_nfs_server, pair, timeline.storage = STORAGE_FILE,
@@ -224,7 +225,7 @@ TEST(killed_daemon_is_not_taken_for_a_power_failure, pair)
 	membership(102, 1, 3, true);
 	assert_causes(3, "unknown");
 	has(text, "qdiskd on n1 crashed, hung or was killed, and started again at 22:15:02.");
-	has(text, "No fencing is recorded.\nAction: Run `journalctl -u qdiskd` on n1.");
+	has(text, "n2 kept quorum.\nAction: Run `journalctl -u qdiskd` on n1.");
 }
 
 TEST(member_without_heartbeats_is_not_taken_for_a_power_failure, pair)
@@ -258,7 +259,107 @@ TEST(end_of_the_loser_of_a_partition_is_not_taken_for_a_power_failure, pair)
 	put(105, 1, "node-evicted", 2);
 	assert_causes(1, "partition+unknown");
 	lacks(text, "power failure");
-	has(text, "Pacemaker may have fenced n2.");
+	has(text, "Fencing of n2 may be in progress or complete.");
+}
+
+/* The command runs on n1, whose first daemon since the boot started at this time. */
+static void n1_times_out(double up_since_s)
+{
+	timeline.node[0].up_since_ms = ms(up_since_s);
+	put(106, 2, "node-timed-out", 1);
+	assert_causes(2, "unknown");
+}
+
+CASE(local_machine_has_not_lost_power, pair, n1_times_out(0), lacks(text, "power"),
+     has(text, "the machine kept running"), has(text, "Run `journalctl -u qdiskd` on n1."))
+
+CASE(local_machine_that_booted_later_may_have_lost_power, pair, n1_times_out(200),
+     has(text, "power failure"))
+
+CASE(end_of_all_daemons_is_no_blackout_on_a_machine_that_kept_running, pair,
+     timeline.node[0].up_since_ms = ms(0), heartbeats_until(100, 1), heartbeats_until(100, 2),
+     assert_causes(0, "unknown+unknown"))
+
+CASE(member_whose_heartbeats_resumed_has_not_lost_power, pair, put(106, 2, "node-timed-out", 1),
+     put(120, 2, "node-back", 1), assert_causes(3, "unknown"), lacks(text, "power"))
+
+CASE(neither_an_early_return_nor_the_local_boot_hides_a_blackout, pair,
+     timeline.node[1].up_since_ms = ms(149), heartbeats_until(100, 1), heartbeats_until(100, 2),
+     start(150, 2, QD_STARTED_BOOT), put(151, 2, "node-back", 1), start(152, 1, QD_STARTED_BOOT),
+     assert_causes(3, "blackout?"))
+
+CASE(node_that_left_but_did_not_boot_has_not_lost_power, pair, dies(100, 1, 2),
+     membership(106, 2, 2, true), start(120, 1, QD_STARTED_AGAIN), assert_causes(3, "unknown"),
+     lacks(text, "power"))
+
+static void member_is_declared_dead(double at_s)
+{
+	timeline.members = 3;
+	timeline.leave_ms = 6600;
+	dies(at_s, 1, 2);
+	assert_causes(2, "unknown");
+}
+
+CASE(dead_node_that_remains_a_member_has_not_lost_power, pair, member_is_declared_dead(19980),
+     lacks(text, "power"), has(text, "Fencing of n1 may be in progress"))
+
+CASE(dead_node_that_corosync_may_still_remove_may_have_lost_power, pair,
+     member_is_declared_dead(19994), has(text, "power failure"))
+
+CASE(fencing_may_follow_the_end_of_corosync, pair, put(100, 2, "corosync-lost", 2),
+     assert_causes(3, "corosync"), has(text, "Fencing of n2 may be in progress"))
+
+TEST(fencing_may_be_in_progress_while_the_loser_writes_heartbeats, pair)
+{
+	membership(100, 1, 1, true);
+	membership(100, 2, 2, false);
+	assert_causes(3, "partition");
+	has(text, "n2 lost quorum at 22:15:00. Fencing of n2 may be in progress");
+}
+
+CASE(fencing_of_one_node_does_not_hide_that_of_another, trio, dies(100, 2, 1), dies(100, 3, 1),
+     put(105, 1, "node-fenced", 2), assert_causes(1, "unknown+unknown"),
+     has(text, "Fencing of n3 may be in progress"))
+
+CASE(fencing_is_not_mentioned_after_a_harmless_fault, pair, put(100, 2, "disk-hangs", 2),
+     assert_causes(3, "disk-access"), lacks(text, "encing"))
+
+static void power_cut_on_a_slow_disk(void)
+{
+	pair();
+	put(95, 1, "disk-hangs", 1);
+	dies(100, 2, 1);
+}
+
+CASE(title_has_the_time_of_the_fencing, power_cut_on_a_slow_disk, put(110, 1, "node-fenced", 2),
+     assert_causes(1, "unknown"), is(title_ms, ms(110)))
+
+CASE(title_has_the_time_of_the_failed_fencing, power_cut_on_a_slow_disk,
+     put(110, 1, "fencing-failed", 2), assert_causes(1, "unknown"), is(title_ms, ms(110)))
+
+CASE(title_has_the_time_of_the_failure, power_cut_on_a_slow_disk, assert_causes(1, "unknown"),
+     is(title_ms, ms(100)))
+
+TEST(failure_is_dated_by_the_last_heartbeat_as_soon_as_a_peer_has_noticed_it, pair)
+{
+	timeline.node[0].heartbeat_timeout_ms = 6400;
+	heartbeats_until(19992, 1);
+	put(19999, 2, "node-timed-out", 1);
+	assert_causes(2, "unknown");
+	is(title_ms, ms(19992));
+}
+
+TEST(power_cut_is_not_blamed_on_a_disk_path_that_has_recovered, pair)
+{
+	put(100, 2, "disk-errors", 2);
+	put(106, 1, "node-timed-out", 2);
+	put(118, 2, "disk-errors-over", 2);
+	put(119, 1, "node-back", 2);
+	dies(126, 2, 1);
+	membership(133, 1, 1, true);
+	put(136, 1, "node-fenced", 2);
+	assert_causes(1, "disk-access, unknown");
+	has(text, "n2 stopped at about 22:15:26");
 }
 
 /* ---- Causes ---- */
@@ -287,7 +388,7 @@ TEST(path_timeout_is_explained_from_the_record_of_the_master, pair)
 		(struct qd_event_detail){ .reason = QD_DEAD_PATH_TIMEOUT, .age_ms = 150000 };
 	put(252, 1, "node-fenced", 2)->reason = QD_FENCED_FABRIC;
 	assert_causes(1, "disk-access");
-	has(text, "unavailable to n2 from 22:15:00; no recovery");
+	has(text, "unavailable to n2 from 22:15:00; no end");
 	has(text, "cut off from shared storage");
 }
 
@@ -402,7 +503,7 @@ TEST(reading_of_a_new_master_is_no_recovery_from_a_hung_write, pair)
 	put(100, 1, "disk-hangs", 1);
 	put(106, 1, "master", 2);
 	assert_causes(3, "disk-access");
-	has(text, "no recovery is recorded");
+	has(text, "no end is recorded");
 }
 
 TEST(node_lacks_the_disk_after_the_outage_has_ended_for_its_peer, pair)
@@ -541,10 +642,9 @@ TEST(node_that_lost_its_link_is_named, cable_pull_and_recovery)
 {
 	assert_causes(3, "partition");
 	assert_string_equal(
-		text,
-		"Cause: n2 lost the network link (no carrier); corosync split at 22:15:00.\n"
-		"Effect: n1 kept quorum. n2 lost quorum at 22:15:00. n2 was fenced no later than 22:15:04.\n"
-		"Action: Check the cable, network adapter and switch port of n2.\n");
+		text, "Cause: n2 lost the network link (no carrier); corosync split at 22:15:00.\n"
+		      "Effect: n1 kept quorum. n2 was fenced no later than 22:15:04.\n"
+		      "Action: Check the cable, network adapter and switch port of n2.\n");
 }
 
 TEST(lost_link_is_not_blamed_for_the_next_partition, pair)

@@ -99,6 +99,8 @@ state_of_hung_daemon_is_unknown() {
 	await 40 status_times_out 1
 	node_exec 1 "$RIG_BUILD/qdisk-tool" why --json > "$RIG_ST/why.json" || [ $? = 1 ]
 	why_has '.now.state == "unknown"'
+	await 60 recorded 1 last-heartbeat
+	explanation_is 1 'heartbeats of n1 stopped .* but the machine kept running' n1
 	node_power_cut 1
 }
 status_times_out() { [[ $(node_exec "$1" "$RIG_BUILD/qdisk-tool" status 2>&1) == *'qdiskd does not respond'* ]]; }
