@@ -2,6 +2,7 @@
 /* Terminal output: colors, word wrapping and table cells. */
 #include "terminal.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
@@ -56,13 +57,25 @@ unsigned screen_columns(const char *text)
 	return n;
 }
 
+/* Return the number of bytes in the first word. A number and its unit "s" count as one word. */
+static size_t word_size(const char *text)
+{
+	const size_t size = strcspn(text, " ");
+	const char *rest = text + size;
+
+	if (size && isdigit((unsigned char)rest[-1]) && strncmp(rest, " s", 2) == 0 &&
+	    !isalpha((unsigned char)rest[2]))
+		return size + 1 + strcspn(rest + 1, " ");
+	return size;
+}
+
 void screen_wrap(const struct screen *s, unsigned column, unsigned indent, const char *text)
 {
 	char word[WORD_MAX];
 	bool first = true;
 
 	while (*text) {
-		size_t size = strcspn(text, " ");
+		size_t size = word_size(text);
 
 		(void)snprintf(word, sizeof(word), "%.*s", (int)size, text);
 		if (!first && column + 1 + screen_columns(word) > s->width) {

@@ -474,3 +474,12 @@ CASE(status_names_each_link_that_is_down, setup, all_healthy(), snapshot.link_do
 CASE(status_names_a_removed_node_that_writes_to_the_disk, setup, two_nodes(),
      snapshot.strays = qd_bit(3), strcpy(snapshot.stray_name, "n3"),
      assert_shows("would NOT survive"), assert_shows("  ! node ID 3 (n3) is writing to the"))
+
+TEST(line_is_not_wrapped_between_a_number_and_its_unit, setup)
+{
+	two_nodes();
+	for (unsigned width = 40; width <= 80; width++) {
+		has(screen(width, false), "150 s\n");
+		lacks(shown, "150\n");
+	}
+}
