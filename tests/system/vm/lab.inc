@@ -171,6 +171,17 @@ resource_move() {
 	}"
 }
 
+# shared_interface_is_found DISK: check that node 1 reports an interface that corosync shares with the
+# quorum disk exactly while the storage server is routed over the cluster network.
+shared_interface_is_found() {
+	on 1 "shared() { /usr/libexec/qdisk/qdisk-check-paths $1 | sed -n 's/^interface //p'; }
+		test -z \"\$(shared)\"
+		ip route add 10.77.1.$SERVER via 192.0.2.$SERVER
+		found=\$(shared)
+		ip route del 10.77.1.$SERVER
+		ip -o addr show dev \"\$found\" | grep ' 192.0.2.1/'"
+}
+
 # ---- Starting and ending the machines ----
 
 switch_start() {

@@ -18,6 +18,7 @@ setup_creates_cluster_with_fence_mpath() {
 		systemctl start multipathd
 		until [ "$(dmsetup status mpatha | grep -oE "[0-9]+:[0-9]+ A" | wc -l)" = 2 ]; do sleep 1; done'
 	cluster_setup "$(lun_path quorum)" "n1 fence_mpath devices=$DATA key=1" "n2 fence_mpath devices=$DATA key=2"
+	shared_interface_is_found "$(lun_path quorum)"
 	writer_create
 }
 

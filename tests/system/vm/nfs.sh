@@ -74,6 +74,7 @@ setup_creates_and_preallocates_file() {
 	cluster_setup $FILE
 	grep 'option sync' "$lab/setup"
 	refute grep 'Warning: /etc/fstab' "$lab/setup"
+	shared_interface_is_found $FILE
 	on $SERVER "test \$(du -k $SERVER_FILE | cut -f 1) -ge 8192"
 	service_create
 	cluster_recovers
