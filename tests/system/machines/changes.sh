@@ -132,7 +132,7 @@ crmsh_takes_over() {
 
 invalid_settings_are_rejected() {
 	refused 'set path_timout=' "no setting 'path_timout'" && refused 'set reboot=maybe' 'reboot.*maybe' &&
-		refused 'set token=3s' milliseconds && refused 'set "exec_a=x }"' braces && refused 'set label=beta' replace-disk &&
+		refused 'set token=3x' token && refused 'set "exec_a=x }"' braces && refused 'set label=beta' replace-disk &&
 		refused 'set token=9000 path_timeout=8s' 'shorter than the token' && refused 'set interval=1s' 'For valid timings' &&
 		refused 'set interval=1' 'needs a unit: write 1s or 1ms' && refused 'set use_uptime=1' "no setting 'use_uptime'" &&
 		refused 'set min_score=2' 'score would be 1' && refused 'set "exec_a=hostname | grep -v n3"' 'n3: the new heuristic'
