@@ -6,6 +6,7 @@
 #include "monitor_links.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "clock.h"
 #include "daemon.h"
@@ -24,11 +25,14 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	}
 }
 
-/* If the helper has failed, the last result stays in effect. */
+/* If the helper has failed, the last result is dropped, because it may no longer be true. */
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
-	(void)outcome;
-	((struct daemon *)arg)->link_monitor.due_ms = now_ms + PERIOD_MS;
+	struct daemon *d = arg;
+
+	if (outcome != FENCE_SUCCEEDED)
+		memset(d->snapshot.link_down, 0, sizeof(d->snapshot.link_down));
+	d->link_monitor.due_ms = now_ms + PERIOD_MS;
 }
 
 void link_monitor_tick(struct daemon *d)
