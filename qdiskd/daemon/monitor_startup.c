@@ -9,8 +9,11 @@
  * problem appears in the log and the status, and checks run once a minute until it is fixed.
  *
  * Each check also runs qdisk-check-paths, which reports failed paths to the quorum disk, and whether
- * the disk shares corosync's network interface. If the program would start, `qdisk-tool check` runs
- * next. While it reports an error, the checks are repeated every 20 seconds.
+ * the disk shares corosync's network interface.
+ *
+ * `qdisk-tool check` has its own schedule, because the status promises nothing without its result.
+ * It runs at startup, after a change of the configuration or the CIB, and every 5 minutes. It is
+ * repeated after 20 seconds if it has reported an error, and after 5 seconds if it has failed.
  *
  * A daemon that was started without the disk checks every 5 seconds instead, and each result counts at
  * once. restart_pending.c restarts that daemon after a check has passed.
@@ -37,6 +40,7 @@
 #define CONFIRM_MS	  20000u
 #define FAILING_PERIOD_MS 60000u
 #define WITHOUT_DISK_MS	  5000u
+#define TOOL_PAUSE_MS	  5000u
 #define DISK_HEALTHY_MS	  5000u
 
 /* Extract the last line of the output, which has the reason, without the prefix "qdiskd: ". */
@@ -95,7 +99,14 @@ static void on_requested_dry_run_done(void *arg, const struct runner_result *r)
 	d->startup_monitor.dry_run_done(d, dry_run_passed(r), line);
 }
 
-/* If the tool could not complete its check, the last result stays in effect. */
+static void tool_result_set(struct daemon *d, bool completed, const char *error, uint64_t now_ms)
+{
+	d->startup_monitor.running = false;
+	d->startup_monitor.tool_ended_ms = now_ms;
+	d->snapshot.check_missing = completed ? NULL : "'qdisk-tool check' could not be completed";
+	(void)snprintf(d->snapshot.check_error, QD_FINDING_LEN, "%.*s", QD_FINDING_LEN - 1, error);
+}
+
 static void on_tool_check_done(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;
@@ -103,13 +114,10 @@ static void on_tool_check_done(void *arg, const struct runner_result *r)
 	char line[RUNNER_TAIL];
 
 	last_line(r->output, line);
-	d->startup_monitor.running = false;
-	if (r->end == RUNNER_EXITED && r->code == EXIT_OK)
-		d->snapshot.check_error[0] = '\0';
-	else if (r->end == RUNNER_EXITED && check_finding_parse(line, &found))
-		(void)snprintf(d->snapshot.check_error, QD_FINDING_LEN, "%s", found.text);
-	if (d->snapshot.check_error[0])
-		d->startup_monitor.due_ms = r->now_ms + CONFIRM_MS;
+	if (r->end == RUNNER_EXITED && check_finding_parse(line, &found))
+		tool_result_set(d, /* completed */ true, found.text, r->now_ms);
+	else
+		tool_result_set(d, r->end == RUNNER_EXITED && r->code == EXIT_OK, "", r->now_ms);
 }
 
 /* Run the qdisk-tool that is installed beside this program. It finds the configuration as qdiskd
@@ -134,6 +142,28 @@ static int tool_check_start(struct daemon *d)
 	return runner_start(&d->runner, RUNNER_ANY, &c, daemon_now_ms());
 }
 
+static bool tool_check_due(const struct daemon *d, uint64_t now_ms)
+{
+	const struct startup_monitor *n = &d->startup_monitor;
+	uint64_t pause_ms = d->snapshot.check_error[0] ? CONFIRM_MS : EVERY_MS;
+
+	if (n->config_changed || d->snapshot.check_missing)
+		pause_ms = TOOL_PAUSE_MS;
+	return n->tool_ended_ms == 0 || now_ms - n->tool_ended_ms >= pause_ms;
+}
+
+static void tool_check_run(struct daemon *d, uint64_t now_ms)
+{
+	struct startup_monitor *n = &d->startup_monitor;
+
+	n->config_changed = false;
+
+	/* Do not add another process while an earlier one is still stuck on a dead disk. */
+	n->running = runner_reap_strays(&d->runner) == 0 && tool_check_start(d) >= 0;
+	if (!n->running)
+		tool_result_set(d, /* completed */ false, "", now_ms);
+}
+
 /* Handle the end of the dry run of a periodic check. */
 static void on_dry_run_done(void *arg, const struct runner_result *r)
 {
@@ -141,7 +171,7 @@ static void on_dry_run_done(void *arg, const struct runner_result *r)
 	char line[RUNNER_TAIL];
 
 	last_line(r->output, line);
-	d->startup_monitor.running = dry_run_passed(r) && tool_check_start(d) >= 0;
+	d->startup_monitor.running = false;
 	if (dry_run_passed(r))
 		would_start(d, r->code == EXIT_NO ? line : "");
 	/* A timeout, or no answer from corosync, may only mean that the machine is busy. */
@@ -265,14 +295,21 @@ void startup_monitor_tick(struct daemon *d, bool config_changing)
 	struct startup_monitor *n = &d->startup_monitor;
 	const uint64_t now_ms = daemon_now_ms();
 
+	if (n->tool_ended_ms == 0)
+		d->snapshot.check_missing = "'qdisk-tool check' has not run yet";
 	if (d->disk.absent) {
 		disk_search_tick(d, now_ms);
 		return;
 	}
 	if (n->due_ms == 0)
 		n->due_ms = now_ms + FIRST_AFTER_MS;
-	if (n->running || now_ms < n->due_ms || !may_check(d, config_changing, now_ms))
+	if (n->running || !may_check(d, config_changing, now_ms))
 		return;
+	if (now_ms < n->due_ms) {
+		if (tool_check_due(d, now_ms))
+			tool_check_run(d, now_ms);
+		return;
+	}
 	n->due_ms = now_ms + EVERY_MS;
 	/* Do not add another process while an earlier one is still stuck on a dead disk. */
 	if (runner_reap_strays(&d->runner) == 0) {

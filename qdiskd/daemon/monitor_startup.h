@@ -15,13 +15,17 @@ struct daemon;
  */
 typedef void (*dry_run_done_fn)(struct daemon *d, bool starts, const char *output);
 
-/** The periodic check. Its results are the members startup_problem, check_error, paths and
- * shared_interface of the snapshot. */
+/** The periodic check. Its results are the members startup_problem, check_error,
+ * check_missing, paths and shared_interface of the snapshot. */
 struct startup_monitor {
 	bool running;	   /* a check is running */
 	bool failed;	   /* the last check found that a start would fail */
 	bool disk_is_back; /* the daemon was started without the disk, and the last check has passed */
-	uint64_t due_ms; /* when the next check is due; 0 until the first tick */
+	uint64_t due_ms;	/* when the next check is due; 0 until the first tick */
+	uint64_t tool_ended_ms; /* when `qdisk-tool check` last ended; 0 if it has not run */
+	/* Set by reload.c and pacemaker_watch.c: the configuration or the CIB file has changed since
+	 * `qdisk-tool check` was last started. */
+	bool config_changed;
 	/* The last warning about other disks with the same label. */
 	char duplicate_warning[RUNNER_TAIL];
 	dry_run_done_fn dry_run_done; /* of the last call to startup_monitor_dry_run() */

@@ -1352,6 +1352,8 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 			    "cannot be assessed: a member is missing its heartbeats.");
 	} else if (node_failure_stops_all(s)) {
 		qd_text_add(text, sizeof(text), "would INTERRUPT ALL SERVICES if a node failed.");
+	} else if (s->check_missing) {
+		qd_text_add(text, sizeof(text), "cannot be assessed: %s.", s->check_missing);
 	} else {
 		/* Only Proxmox VE knows whether each guest would run again. */
 		qd_text_add(text, sizeof(text), "would %s the next failure%s.",

@@ -221,6 +221,8 @@ struct status_snapshot {
 	bool proxmox;  /* this is a node of Proxmox VE, which distributes corosync.conf itself */
 	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
 	char check_error[QD_FINDING_LEN]; /* the first error of `qdisk-tool check`; "" if none */
+	const char
+		*check_missing; /* static text: why that check has no result; NULL if it has one */
 	char shared_interface
 		[16]; /* carries both corosync and the quorum disk; "" if none is known */
 	char differs[QD_FINDING_LEN]; /* settings that differ on other nodes; "" if none */
