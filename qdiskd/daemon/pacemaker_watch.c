@@ -3,7 +3,8 @@
  *
  * The helper program takes a survey (pacemaker/survey.h) as soon as Pacemaker has rewritten its CIB
  * file, which it does at its start and at every change of the configuration, and whenever
- * corosync's membership has changed. The state of nodes and fence devices is not in that file, so
+ * corosync's membership has changed. That survey comes before Pacemaker has reacted to the change,
+ * so further ones follow until it has. The state of nodes and resources is not in the CIB file, so
  * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER".
  *
  * On a node of Proxmox VE without Pacemaker, the same surveys follow the guests. */
@@ -12,6 +13,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/inotify.h>
+#include <sys/param.h>
 #include <syslog.h>
 #include <unistd.h>
 
@@ -27,8 +29,9 @@
 /* Partitions are ranked by the last survey of the guests, so it must not be much older than this. */
 #define GUESTS_PERIOD_MS 5000u
 
-/* After a change, surveys are frequent until all nodes are online and the services have moved, but
- * for a limited time. */
+/* After a change, surveys are frequent for REACTION_MS, in which Pacemaker begins to act. They stay
+ * frequent until all nodes have joined and no operation is in progress, but for a limited time. */
+#define REACTION_MS	   10000u
 #define SETTLING_PERIOD_MS 2000u
 #define SETTLING_LIMIT_MS  90000u
 
@@ -42,7 +45,8 @@ static void change_record(struct pacemaker_watch *w, uint64_t now_ms)
 
 static void on_inotify(int fd, void *data)
 {
-	struct pacemaker_watch *w = &((struct daemon *)data)->pacemaker;
+	struct daemon *d = data;
+	struct pacemaker_watch *w = &d->pacemaker;
 	char events[4096] __attribute__((aligned(__alignof__(struct inotify_event))));
 	const ssize_t size = read(fd, events, sizeof(events));
 
@@ -53,8 +57,10 @@ static void on_inotify(int fd, void *data)
 			w->watching = false;
 
 		/* An event without a name means that the directory is gone or events were lost. */
-		if (event->len == 0 || strcmp(event->name, CIB_NAME) == 0)
+		if (event->len == 0 || strcmp(event->name, CIB_NAME) == 0) {
 			change_record(w, daemon_now_ms());
+			d->startup_monitor.config_changed = true;
+		}
 		at += (ssize_t)(sizeof(*event) + event->len);
 	}
 }
@@ -107,21 +113,22 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	struct daemon *d = arg;
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t devices_before = devices_state(d);
-	const qd_mask online_before = w->survey.cluster.nodes.online;
+	const struct pacemaker_nodes before = w->survey.cluster.nodes;
 
 	if (kind != FENCE_MSG_SURVEY || !survey_parse(text, &w->survey)) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
 	w->received = true;
-	w->had_services = w->had_services || w->survey.cluster.nodes.serving;
+	if (memcmp(&before, &w->survey.cluster.nodes, sizeof(before)) != 0)
+		w->moved_ms = daemon_now_ms();
 	d->fence_monitor.pacemaker_online = devices_state(d) != 0;
 
 	/* Test now, or the status would be wrong for up to an hour. A node that was off could not be
 	 * tested, so its devices are also tested when it comes online. */
 	for_each_node (id, devices_state(d) ? d->params.nodes & ~qd_bit(d->params.node_id) : 0) {
 		if (devices_state(d) != devices_before ||
-		    qd_has(w->survey.cluster.nodes.online & ~online_before, id))
+		    qd_has(w->survey.cluster.nodes.online & ~before.online, id))
 			fence_monitor_test_soon(d, id);
 	}
 }
@@ -133,6 +140,7 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 
 	(void)outcome;
 	w->survey_ms = now_ms;
+	w->old_membership = w->old_membership && w->outdated;
 	if (!w->received)
 		w->survey.guests = QD_GUESTS_UNKNOWN;
 	if (w->survey.state == SURVEY_ABSENT)
@@ -142,19 +150,12 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 		w->survey.state = SURVEY_UNCLEAR;
 }
 
-/* Return true if the services are about to leave a node, or have not been started on the next one. */
-static bool services_move(const struct pacemaker_watch *w)
-{
-	const struct pacemaker_nodes *nodes = &w->survey.cluster.nodes;
-
-	return nodes->serving ? (nodes->serving & nodes->standby) != 0 : w->had_services;
-}
-
 static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
 {
 	const struct pacemaker_nodes *nodes = &w->survey.cluster.nodes;
 	const bool settled = w->survey.state == SURVEY_RUNNING && nodes->online == w->members &&
-			     !nodes->unclean && !services_move(w);
+			     !nodes->pending && !nodes->unclean && !w->survey.cluster.busy;
+	const uint64_t quiet_ms = now_ms - MAX(w->changed_ms, w->moved_ms);
 
 	if (w->outdated)
 		return true;
@@ -162,7 +163,7 @@ static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
 		return now_ms - w->survey_ms >= GUESTS_PERIOD_MS;
 	if (w->survey.state == SURVEY_ABSENT)
 		return !w->watching && now_ms - w->survey_ms >= IDLE_PERIOD_MS;
-	if (!settled && now_ms - w->changed_ms < SETTLING_LIMIT_MS)
+	if (quiet_ms < (settled ? REACTION_MS : SETTLING_LIMIT_MS))
 		return now_ms - w->survey_ms >= SETTLING_PERIOD_MS;
 	return now_ms - w->survey_ms >= IDLE_PERIOD_MS;
 }
@@ -235,8 +236,10 @@ void pacemaker_watch_tick(struct daemon *d)
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t now_ms = daemon_now_ms();
 
-	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT)
+	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT) {
 		change_record(w, now_ms);
+		w->old_membership = true;
+	}
 	w->members = d->cs_state.members;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);

@@ -15,9 +15,10 @@ struct pacemaker_watch {
 	uint64_t survey_ms;   /* when it ended, or when the daemon started */
 	struct fence_helper helper;
 	bool received;	     /* the running helper has sent its survey */
-	bool had_services;   /* a survey has found a running service */
+	bool old_membership; /* `survey` was started before the membership last changed */
 	bool outdated;	     /* something has changed since the last survey started */
 	uint64_t changed_ms; /* when the CIB file or the membership last changed */
+	uint64_t moved_ms;   /* when a survey last found that nodes or services had changed */
 	qd_mask members;     /* corosync's members at that time */
 	bool watching;	     /* inotify reports changes of the CIB file */
 	bool missing_logged; /* the lack of that watch has been logged */
@@ -29,5 +30,17 @@ void pacemaker_watch_begin(struct daemon *d);
 
 /** Start a survey if one is due, and pass the settings to the engine. Call this at each tick. */
 void pacemaker_watch_tick(struct daemon *d);
+
+/** Return the latest survey for the status. A survey of a running Pacemaker counts as SURVEY_PENDING
+ * if it is older than corosync's membership, which is `members`. */
+static inline struct survey pacemaker_watch_current(const struct pacemaker_watch *watch,
+						    qd_mask members)
+{
+	struct survey survey = watch->survey;
+
+	if (survey.state == SURVEY_RUNNING && (watch->old_membership || watch->members != members))
+		survey.state = SURVEY_PENDING;
+	return survey;
+}
 
 #endif

@@ -365,7 +365,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	restart_fill(d);
 	s->storage = d->unfencing.status;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
-	s->pacemaker = d->pacemaker.survey;
+	s->pacemaker = pacemaker_watch_current(&d->pacemaker, d->cs_state.members);
 	s->has_guests = d->pacemaker.on_proxmox && s->pacemaker.state == SURVEY_ABSENT;
 	s->pacemaker_ms = d->pacemaker.survey_ms;
 	s->fence_node = state->fenced.victim;

@@ -141,6 +141,8 @@ static int nodes_read(const struct clusterconf_element *root, struct pacemaker_n
 			ret->standby |= node_bit(node);
 		if (clusterconf_is(node, "shutdown", "true"))
 			ret->stopping |= node_bit(node);
+		if (clusterconf_is(node, "pending", "true"))
+			ret->pending |= node_bit(node);
 		if (clusterconf_is(node, "unclean", "true"))
 			ret->unclean |= node_bit(node);
 	}
@@ -173,6 +175,7 @@ int pacemaker_cluster_read(const char *xml, size_t size, const struct cib *cib,
 	const struct clusterconf_element *root = parse(xml, size);
 	const struct clusterconf_element *options =
 		section(section(root, "summary"), "cluster_options");
+	const struct clusterconf_element *resources = section(root, "resources");
 
 	*ret = (struct pacemaker_cluster){ .unmanaged = 0 };
 	if (!options || nodes_read(root, &ret->nodes) != 0)
@@ -187,6 +190,8 @@ int pacemaker_cluster_read(const char *xml, size_t size, const struct cib *cib,
 		if (cib && !has_device(cib, node))
 			ret->no_device |= node_bit(node);
 	}
+	for_each_below (resource, resources, "resource")
+		ret->busy |= clusterconf_get(resource, "pending") != NULL;
 	ret->devices_digest = cib ? devices_digest(root, cib) : 0;
 	return 0;
 }

@@ -33,8 +33,9 @@ struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, ui
 
 /** The state of the cluster nodes. Each mask holds corosync node IDs; remote nodes are ignored. */
 struct pacemaker_nodes {
-	qd_mask online;	  /* Pacemaker runs on the node, and the node has joined */
-	qd_mask standby;  /* the node is in standby or is shutting down, so it accepts no service */
+	qd_mask online;	  /* the node has joined Pacemaker's cluster, or is `pending` */
+	qd_mask standby;  /* the node accepts no service */
+	qd_mask pending;  /* those of `standby` that are corosync members, but have not joined */
 	qd_mask stopping; /* those of `standby` that are shutting down */
 	qd_mask unclean;  /* Pacemaker is waiting for the node to be fenced */
 	/* The node runs a service that would have to move if the node failed. Fence devices are not
@@ -48,6 +49,7 @@ struct pacemaker_cluster {
 	bool maintenance_mode;
 	bool fencing_disabled;
 	bool freezes; /* no-quorum-policy is "freeze" */
+	bool busy;    /* an operation of a resource, such as its start or stop, is in progress */
 	struct pacemaker_nodes nodes;
 	qd_mask unmanaged; /* the node itself is in maintenance */
 	qd_mask no_device; /* no enabled fence device is configured for the node */

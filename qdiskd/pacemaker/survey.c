@@ -25,6 +25,8 @@ enum field {
 	MAY_LEAVE_RUNNING,
 	DEVICE_DELAYED,
 	GUESTS,
+	PENDING,
+	BUSY,
 	FIELDS
 };
 
@@ -50,6 +52,8 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
 		[DEVICE_DELAYED] = survey->device_delayed,
 		[GUESTS] = survey->guests,
+		[PENDING] = cluster->nodes.pending,
+		[BUSY] = cluster->busy,
 	};
 
 	ret_text[0] = '\0';
@@ -82,8 +86,10 @@ bool survey_parse(const char *text, struct survey *ret)
 		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
 			     .fencing_disabled = field[FENCING_DISABLED] != 0,
 			     .freezes = field[FREEZES] != 0,
+			     .busy = field[BUSY] != 0,
 			     .nodes = { .online = field[ONLINE],
 					.standby = field[STANDBY],
+					.pending = field[PENDING],
 					.stopping = field[STOPPING],
 					.unclean = field[UNCLEAN],
 					.serving = field[SERVING] },

@@ -15,7 +15,7 @@
 /** The state of the local Pacemaker. */
 enum survey_state {
 	SURVEY_ABSENT,	/* this node has no CIB, so the cluster does not use Pacemaker */
-	SURVEY_PENDING, /* there is a CIB, and the first survey has not ended; never sent */
+	SURVEY_PENDING, /* there is a CIB, but no survey of this membership; never sent */
 	SURVEY_STOPPED, /* there is a CIB, but Pacemaker is not running */
 	SURVEY_UNCLEAR, /* Pacemaker may be running, but its state cannot be read */
 	SURVEY_RUNNING,

@@ -353,7 +353,8 @@ static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64
 	if (s->pacemaker.state == SURVEY_RUNNING) {
 		put_mask(o, "online", nodes->online);
 		put_mask(o, "serving", nodes->serving);
-		put_mask(o, "standby", nodes->standby & ~nodes->stopping);
+		put_mask(o, "standby", nodes->standby & ~nodes->stopping & ~nodes->pending);
+		put_mask(o, "pending", nodes->pending);
 		put_mask(o, "stopping", nodes->stopping);
 		put_mask(o, "unclean", nodes->unclean);
 	}

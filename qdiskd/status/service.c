@@ -143,7 +143,7 @@ static struct obstacle fencing_obstacle(const struct status_snapshot *s, struct 
 static struct obstacle pacemaker_obstacle(const struct status_snapshot *s, struct aftermath after)
 {
 	const struct pacemaker_cluster *cluster = &s->pacemaker.cluster;
-	const qd_mask online = after.survivors & cluster->nodes.online;
+	const qd_mask online = after.survivors & cluster->nodes.online & ~cluster->nodes.pending;
 
 	/* Services that are running stay where they are, even if they are not managed. */
 	if (!after.lost && (online & ~cluster->nodes.standby))

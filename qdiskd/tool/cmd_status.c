@@ -139,6 +139,8 @@ static const char *services_text(json_object *r, int64_t id)
 		return "stopping";
 	if (reply_has(reply_get(r, "pacemaker.serving"), id))
 		return "active";
+	if (reply_has(reply_get(r, "pacemaker.pending"), id))
+		return "pending";
 	return reply_has(reply_get(r, "pacemaker.standby"), id) ? "standby" : "none";
 }
 

@@ -80,7 +80,14 @@ static void setup(void)
 	is(pass(1), 1);
 }
 
-CASE(idle_cluster_is_surveyed_twice_a_minute, setup, is(pass(600), 20))
+/* The surveys that follow the first one have ended. */
+static void idle(void)
+{
+	setup();
+	(void)pass(10);
+}
+
+CASE(idle_cluster_is_surveyed_twice_a_minute, idle, is(pass(600), 20))
 
 CASE(cluster_without_pacemaker_is_not_surveyed, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
      d.cs_state.members = 1, is(pass(600), 0))
@@ -105,15 +112,61 @@ TEST(surveys_are_frequent_for_a_limited_time_while_a_member_is_offline, setup)
 	is(pass(600), 20);
 }
 
-TEST(surveys_are_frequent_until_the_services_have_moved, setup)
+static void cib_changes(void)
 {
-	pacemaker.cluster.nodes.serving = pacemaker.cluster.nodes.standby = qd_bit(1);
 	d.pacemaker.outdated = true;
-	is(pass(10), 5);
-	pacemaker.cluster.nodes.serving = 0;
-	is(pass(10), 5);
+	d.pacemaker.changed_ms = daemon_now_ms();
+}
+
+TEST(service_that_starts_after_the_first_survey_of_a_change_is_seen, idle)
+{
+	cib_changes();
+	is(pass(5), 3);
 	pacemaker.cluster.nodes.serving = qd_bit(2);
-	is(pass(10), 1);
+	(void)pass(2);
+	is(d.pacemaker.survey.cluster.nodes.serving, qd_bit(2));
+}
+
+TEST(surveys_are_frequent_until_the_services_have_moved, idle)
+{
+	pacemaker.cluster.busy = true;
+	cib_changes();
+	is(pass(60), 30);
+	pacemaker.cluster.busy = false;
+	pacemaker.cluster.nodes.serving = qd_bit(2);
+	is(pass(10), 5);
+	is(pass(20), 0);
+}
+
+CASE(surveys_are_frequent_while_a_node_is_pending, idle, pacemaker.cluster.nodes.pending = 2,
+     cib_changes(), is(pass(60), 30))
+
+static enum survey_state state_in_status(void)
+{
+	return pacemaker_watch_current(&d.pacemaker, d.cs_state.members).state;
+}
+
+TEST(status_does_not_use_a_survey_from_before_a_membership_change, idle)
+{
+	struct fence_helper *helper = &d.pacemaker.helper;
+	char text[256];
+
+	cib_changes();
+	pacemaker_watch_tick(&d);
+	is(state_in_status(), SURVEY_RUNNING);
+	d.cs_state.members = 1;
+	is(state_in_status(), SURVEY_PENDING);
+	pacemaker_watch_tick(&d);
+	is(d.engine.fencing.pacemaker, QD_PACEMAKER_FENCES);
+
+	/* The survey that was running at the change ends. */
+	survey_format(&pacemaker, text, sizeof(text));
+	helper->on_message(helper->arg, FENCE_MSG_SURVEY, text);
+	helper->running = false;
+	helper->done(helper->arg, FENCE_SUCCEEDED, daemon_now_ms());
+	is(state_in_status(), SURVEY_PENDING);
+	is(pass(1), 1);
+	is(state_in_status(), SURVEY_RUNNING);
 }
 
 TEST(suspension_outlasts_a_failed_survey_and_ends_when_pacemaker_stops, setup)

@@ -115,6 +115,23 @@ TEST(node_that_shuts_down_is_told_apart_from_one_in_standby)
 	is(nodes.stopping, qd_bit(1));
 }
 
+/* Pacemaker reports a node that has not joined yet as online and in standby. */
+TEST(pending_node_is_told_apart_from_one_in_standby)
+{
+	const struct pacemaker_nodes nodes =
+		nodes_of(CLUSTER("<node id='1' online='true' standby='true' pending='true'/>"
+				 "<node id='2' online='true' standby='true' pending='false'/>",
+				 ""));
+
+	is(nodes.pending, qd_bit(1));
+}
+
+TEST(pending_operation_makes_the_cluster_busy)
+{
+	assert_false(cluster_of(CLUSTER("", RUNS("ocf:heartbeat:IPaddr2", "Started", "1"))).busy);
+	assert_true(cluster_of(CLUSTER("", "<group><resource pending='Stopping'/></group>")).busy);
+}
+
 TEST(node_states_are_read_and_remote_nodes_are_ignored)
 {
 	struct pacemaker_nodes nodes =

@@ -188,6 +188,10 @@ TEST(node_in_standby_neither_takes_over_nor_wins_a_partition, pair)
 	has(reply, "n2 keeps quorum with 2 of 3 votes, n1 loses it");
 }
 
+CASE(pending_node_does_not_take_over_and_is_not_called_a_standby_node, pair,
+     cluster->nodes.standby = cluster->nodes.pending = N2, expect(FAILS, "node disk network "),
+     has(reply, "n2 is not online in Pacemaker"), lacks(reply, "in standby"))
+
 CASE(one_standby_node_of_three_is_no_risk, trio, cluster->nodes.standby = N1, expect(SURVIVES, ALL),
      has(reply, "n2 or n3 keeps quorum with 3 of 5 votes, n1 loses it"))
 
@@ -400,6 +404,8 @@ TEST(usual_request_on_a_slow_disk_does_not_hang, pair_serves_on_n1)
 CASE(election_suspends_the_verdict, pair_serves_on_n1, snapshot.master = 0,
      expect("cannot be assessed: a master is being elected", ALL),
      has(reply, "down at least 7 s (there is no master yet)"))
+CASE(missing_result_of_the_check_suspends_the_verdict, pair,
+     snapshot.check_missing = "it has not run", expect("cannot be assessed: it has not run", ALL))
 CASE(error_of_the_check_suspends_the_verdict, pair,
      strcpy(snapshot.check_error, "quorum is ignored"),
      expect("cannot be assessed: 'qdisk-tool check' reports an error", ALL),

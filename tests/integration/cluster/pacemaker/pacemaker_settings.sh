@@ -33,6 +33,21 @@ settings_suspend_fencing_and_resume_it() {
 
 table_shows() { node_exec 1 "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/status" && grep -qE "$1" "$RIG_ST/status"; }
 
+# shown_or_idle PATTERN: succeed if the table matches, or if the last survey is so old that qdiskd
+# must be waiting for the periodic one.
+shown_or_idle() { table_shows "$1" || status_is 1 '.pacemaker.age_ms > 15000' true; }
+shown_promptly() { await 60 shown_or_idle "$1" && table_shows "$1"; }
+
+# The service is slow to stop, so the survey at the change of the CIB still finds it on n2.
+moved_service_is_shown_before_the_periodic_survey() {
+	await 60 resource_runs service 2
+	shown_promptly '^n2 +running +active '
+	node_exec 2 crm_resource --resource service --move --node n1 > /dev/null 2>&1
+	await 60 resource_runs service 1
+	shown_promptly '^n1 +master +active '
+	node_exec 2 crm_resource --resource service --clear > /dev/null
+}
+
 standby_node_does_not_count_as_a_survivor() {
 	node_exec 2 crm_attribute --node n1 --name standby --update on
 	await 20 survived_losses_are "master disk network"
@@ -44,16 +59,28 @@ standby_node_does_not_count_as_a_survivor() {
 node_that_shuts_down_is_not_in_standby() {
 	local stopper
 	node_exec 2 crm_resource --resource service --set-parameter op_sleep --parameter-value 8 > /dev/null
-	await 60 node_exec 2 grep -q op_sleep /var/lib/pacemaker/cib/cib.xml
+	await 60 node_exec 2 grep -q 'op_sleep.*value="8"' /var/lib/pacemaker/cib/cib.xml
 	pacemaker_stop 2 &
 	stopper=$!
 	await 60 surveyed_as_stopping
 	status_is 1 '.pacemaker.standby | tostring' '[1]'
 	wait "$stopper"
+	await 60 table_shows '^n2 +running +(pending|offline) '
+	status_is 1 '.pacemaker.standby | tostring' '[1]'
 	pacemaker_start 2
 	await 90 status_is 1 '.pacemaker.online | length' 2
 }
 surveyed_as_stopping() { node_exec 1 touch /var/lib/pacemaker/cib/cib.xml && table_shows '^n2 +running +stopping '; }
+
+check_reports_error() { status_is 1 'any(.problems[]; .name == "check")' "$1"; }
+
+new_error_in_the_cib_is_reported_before_the_periodic_check() {
+	check_reports_error false
+	await 30 property_set no-quorum-policy ignore
+	await 20 check_reports_error true
+	property_set no-quorum-policy stop
+	await 20 check_reports_error false
+}
 
 # The master's own Pacemaker is stopped, so it learns of the maintenance from the status block of n2.
 paused_node_is_not_evicted_in_maintenance_mode() {
@@ -80,12 +107,15 @@ cluster_start 2 votes=1
 for n in 1 2; do node_exec $n install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-*} /usr/sbin; done
 {
 	primitive fence stonith:fence_qdisk
-	primitive service ocf:pacemaker:Dummy
+	primitive service ocf:pacemaker:Dummy op_sleep=2
+	prefers service 2
 } | pacemaker_configure stonith-enabled=false stonith-action=off
 scenario file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival
 scenario settings_suspend_fencing_and_resume_it
+scenario moved_service_is_shown_before_the_periodic_survey
 scenario standby_node_does_not_count_as_a_survivor
 scenario node_that_shuts_down_is_not_in_standby
+scenario new_error_in_the_cib_is_reported_before_the_periodic_check
 scenario paused_node_is_not_evicted_in_maintenance_mode
 scenario node_is_turned_off_when_the_maintenance_ends
 tap_done
