@@ -125,6 +125,15 @@ static bool is_service(const struct clusterconf_element *resource)
 	return true;
 }
 
+/* While an operation is in progress, crm_mon prints its name in place of the resource's role. */
+static bool is_changing(const struct clusterconf_element *resource)
+{
+	const char *role = clusterconf_get(resource, "role");
+
+	return role && qd_text_is_one_of(role, strlen(role),
+					 "Starting Stopping Migrating Promoting Demoting");
+}
+
 static int nodes_read(const struct clusterconf_element *root, struct pacemaker_nodes *ret)
 {
 	const struct clusterconf_element *nodes = section(root, "nodes");
@@ -191,7 +200,7 @@ int pacemaker_cluster_read(const char *xml, size_t size, const struct cib *cib,
 			ret->no_device |= node_bit(node);
 	}
 	for_each_below (resource, resources, "resource")
-		ret->busy |= clusterconf_get(resource, "pending") != NULL;
+		ret->busy |= is_changing(resource);
 	ret->devices_digest = cib ? devices_digest(root, cib) : 0;
 	return 0;
 }

@@ -129,7 +129,7 @@ TEST(pending_node_is_told_apart_from_one_in_standby)
 TEST(pending_operation_makes_the_cluster_busy)
 {
 	assert_false(cluster_of(CLUSTER("", RUNS("ocf:heartbeat:IPaddr2", "Started", "1"))).busy);
-	assert_true(cluster_of(CLUSTER("", "<group><resource pending='Stopping'/></group>")).busy);
+	assert_true(cluster_of(CLUSTER("", "<group><resource role='Stopping'/></group>")).busy);
 }
 
 TEST(node_states_are_read_and_remote_nodes_are_ignored)
