@@ -147,6 +147,9 @@ static bool tool_check_due(const struct daemon *d, uint64_t now_ms)
 	const struct startup_monitor *n = &d->startup_monitor;
 	uint64_t pause_ms = d->snapshot.check_error[0] ? CONFIRM_MS : EVERY_MS;
 
+	/* The change may have corrected the error, which the status would keep reporting. */
+	if (n->config_changed && d->snapshot.check_error[0])
+		return true;
 	if (n->config_changed || d->snapshot.check_missing)
 		pause_ms = TOOL_PAUSE_MS;
 	return n->tool_ended_ms == 0 || now_ms - n->tool_ended_ms >= pause_ms;

@@ -101,6 +101,16 @@ TEST(change_of_the_configuration_causes_one_check, setup)
 	assert_string_equal(d.snapshot.check_error, "");
 }
 
+TEST(change_after_an_error_is_checked_at_once, setup)
+{
+	tool = finds_error;
+	is(pass(1), 1);
+	tool = passes;
+	d.startup_monitor.config_changed = true;
+	is(pass(1), 1);
+	assert_string_equal(d.snapshot.check_error, "");
+}
+
 TEST(failed_check_drops_the_last_result_and_is_repeated, setup)
 {
 	static const struct runner_result failures[] = {
