@@ -22,6 +22,12 @@
 
 #define FENCING "node-fenced fencing-failed self-fenced "
 
+/* Return the name of what fences nodes beside qdiskd. */
+static const char *resource_manager(void)
+{
+	return host_is_proxmox() ? "Proxmox VE" : "Pacemaker";
+}
+
 /* Each title is followed by the names of the nodes. */
 static const struct {
 	const char *name, *title;
@@ -233,8 +239,8 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		return;
 	}
 	if (was_outvoted(i, c)) {
-		ADD(" The heartbeats of %s stopped afterward, as they do if Pacemaker fences it.",
-		    name);
+		ADD(" The heartbeats of %s stopped afterward, as they do if %s fences it.", name,
+		    resource_manager());
 		return;
 	}
 	ADD(" Unknown:");
@@ -481,7 +487,7 @@ static void describe_possible_fencing(const struct incident *i, qd_mask nodes, c
 			due |= qd_bit(id);
 	}
 	if (rebooted)
-		ADD(" Pacemaker may have fenced %s.", NAMES(rebooted));
+		ADD(" %s may have fenced %s.", resource_manager(), NAMES(rebooted));
 	if (due)
 		ADD(" Fencing of %s may be in progress or complete.", NAMES(due));
 }
