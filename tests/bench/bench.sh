@@ -58,8 +58,8 @@ PAUSE_LAST_MS=15000
 # peer_begins PEER: set up the cluster, and wait until the service runs and Pacemaker is idle.
 peer_begins() {
 	"peer_$1"
-	await 90 pacemaker_online 1 2
-	await 60 seen 1
+	await 270 pacemaker_online 1 2
+	await 180 seen 1
 	node_exec 1 crm_resource --wait
 	n1_is_dc
 

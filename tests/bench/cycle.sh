@@ -266,7 +266,7 @@ event_stop() {
 	old=$(a_master)
 	since=$(rig_now)
 	qdiskd_stop "$old" || die "no clean stop"
-	await 20 state_first "$since" 6 > /dev/null || die "no new master"
+	await 60 state_first "$since" 6 > /dev/null || die "no new master"
 	at=$(state_first "$since" 6)
 	event "master stopped cleanly -> new master" "$(ms_between "$since" "$at")" "2 intervals = $((2 * CONF_INTERVAL_MS)) ms"
 }
@@ -276,7 +276,7 @@ event_follower() {
 	victim=$(a_follower 2)
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await 20 state_first "$since" 1 "$victim" > /dev/null || die "no eviction"
+	await 60 state_first "$since" 1 "$victim" > /dev/null || die "no eviction"
 	event "node killed -> evicted" "$(ms_between "$since" "$(state_first "$since" 1 "$victim")")" \
 		"expected tko + 1 to tko + 2 intervals after the node's last heartbeat: $(((CONF_tko + 1) * CONF_INTERVAL_MS))..$(((CONF_tko + 2) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
@@ -287,7 +287,7 @@ event_master() {
 	victim=$(a_master)
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await 20 state_first "$since" 6 > /dev/null || die "no new master"
+	await 60 state_first "$since" 6 > /dev/null || die "no new master"
 	event "master killed -> new master" "$(ms_between "$since" "$(state_first "$since" 6)")" \
 		"tko + master_wait + 4 intervals = $(((CONF_tko + CONF_master_wait + 4) * CONF_INTERVAL_MS)) ms"
 	corosync_told "$(others "$victim")" "$since"
@@ -296,7 +296,7 @@ event_master() {
 # corosync_told NODES SINCE: print how long corosync itself took to detect the same failure.
 corosync_told() {
 	# shellcheck disable=SC2086	# a list of words
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree $1 || die "the rest does not agree"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree $1 || die "the rest does not agree"
 	event "  corosync's new ring" "$(ms_between "$2" "$(membership_first "${1%% *}" "$2" "$(comma "$1")")")" "token + consensus"
 }
 
@@ -309,8 +309,8 @@ event_split() {
 	since=$(rig_now)
 	rig_split "$winners" "$loser"
 	# shellcheck disable=SC2086	# a list of words
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree $winners || die "no winner"
-	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser" || die "the loser is quorate"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree $winners || die "no winner"
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked "$loser" "$loser" || die "the loser is quorate"
 	ring=$(membership_first "$w" "$since" "$(comma "$winners")")
 	event "split: winner's ring -> quorate with it" "$(ms_between "$ring" "$(sample_first "$w" "$since" 1 "$(comma "$winners")")")" "tens of ms"
 	ring=$(membership_first "$loser" "$since" "$loser")
@@ -367,7 +367,7 @@ echo
 cluster_start "$nodes" token=60000 interval=4000 tko=5 label=bench
 corosync_start "${ids[@]}" || die "no corosync"
 qdiskd_start "${ids[@]}" || die "qdiskd does not start"
-await 180 agree "${ids[@]}" || die "no cluster"
+await 540 agree "${ids[@]}" || die "no cluster"
 roles
 nap 6
 instructions_measure

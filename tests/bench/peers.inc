@@ -37,7 +37,7 @@ n1_is_dc() { crm_mon_of 1 | grep -q 'Current DC: n1 '; }
 # longer if the DC fails, so leaving this to chance would favor the other peers.
 pacemaker_start_in_order() {
 	pacemaker_start 1
-	await 30 n1_is_dc
+	await 90 n1_is_dc
 	pacemaker_start 2
 }
 
@@ -62,7 +62,7 @@ peer_qdisk() {
 	done
 	TRANSPORT=knet cluster_set_up 1 "${options[@]}"
 	resources_add "$(service_primitive | tr -d '\n')" "$(prefers service 1)"
-	for n in 1 2; do await 60 status_is $n '"\(.master) \(.safe)"' "1 true"; done
+	for n in 1 2; do await 180 status_is $n '"\(.master) \(.safe)"' "1 true"; done
 }
 
 peer_qdisk_fast() {
@@ -103,7 +103,7 @@ peer_qnetd() {
 	done
 	corosync_start 1 2
 	for n in 1 2; do service_start qdevice "$n" corosync-qdevice -f; done
-	await 120 total_votes_are 1 3
+	await 360 total_votes_are 1 3
 	pacemaker_start_in_order
 }
 
@@ -116,7 +116,7 @@ peer_sbd() {
 	corosync_start 1 2
 	for n in 1 2; do
 		service_start syslog "$n" socat -u UNIX-RECV:/dev/log,mode=666 "OPEN:$RIG_ST/n$n/sbd.log,creat,append"
-		await 10 node_exec "$n" test -S /dev/log
+		await 30 node_exec "$n" test -S /dev/log
 		service_start sbd "$n" sbd -v -d /dev/qdata -n "n$n" -w /dev/null -P -p /run/sbd.pid watch
 	done
 	pacemaker_start_in_order

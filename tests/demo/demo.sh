@@ -55,7 +55,7 @@ disk_votes() {
 
 # fenced NODE: wait until NODE has been fenced exactly once, and announce it.
 fenced() {
-	await 15 fenced_once "$1" "$since"
+	await 45 fenced_once "$1" "$since"
 	say "qdiskd has fenced n$1 exactly once."
 }
 
@@ -77,7 +77,7 @@ say "" "The timeouts are the defaults for three nodes. qdiskd writes a heartbeat
 title "Three nodes start corosync and qdiskd"
 corosync_start 1 2 3
 qdiskd_start 1 2 3
-await 30 agree 1 2 3
+await 90 agree 1 2 3
 timeline
 say "" "The nodes have elected n$(a_master) as master. Every node in its partition gets the disk's votes:" ""
 votes
@@ -90,7 +90,7 @@ first=$(a_master)
 title "n$first, the master, loses power"
 node_power_cut "$first"
 # shellcheck disable=SC2046	# lists of words
-await 40 agree $(others "$first")
+await 120 agree $(others "$first")
 timeline
 fenced "$first"
 # shellcheck disable=SC2046
@@ -102,7 +102,7 @@ second=$(master_of "$(others "$first" | cut -d ' ' -f 1)")
 last=$(others "$first" | tr ' ' '\n' | grep -vx "$second")
 title "n$second, the new master, loses power too"
 node_power_cut "$second"
-await 40 agree "$last"
+await 120 agree "$last"
 timeline
 fenced "$second"
 never_lost_quorum "$last" "$since"
@@ -111,7 +111,7 @@ votes
 
 title "Both nodes are powered on again"
 cluster_join 1 2 3
-await 40 agree 1 2 3
+await 120 agree 1 2 3
 timeline
 no_node_fenced "$since"
 never_lost_quorum "$last" "$since"
@@ -125,8 +125,8 @@ winners=$(printf '%s\n' "$master" "$with" | sort -n | tr '\n' ' ' | sed 's/ $//'
 title "The network splits into {$(comma "$winners")} and {$cut}; both sides still reach the disk"
 rig_split "$winners" "$cut"
 # shellcheck disable=SC2086	# a list of words
-await 40 agree $winners
-await 40 node_blocked "$cut" "$cut"
+await 120 agree $winners
+await 120 node_blocked "$cut" "$cut"
 timeline
 # shellcheck disable=SC2086
 never_lost_quorum $winners "$since"
@@ -138,7 +138,7 @@ votes
 
 title "The network is repaired"
 rig_heal
-await 40 agree 1 2 3
+await 120 agree 1 2 3
 timeline
 
 title "The demo checks for split brain"

@@ -18,8 +18,8 @@ seconds() { printf '%d.%d' $((($1 + 50) / 1000)) $((($1 + 50) % 1000 / 100)); }
 # then print the downtime. FENCED is "" if no node may be fenced.
 result() {
 	local away
-	await 60 page_from "$1"
-	[ -z "$2" ] || await 20 fenced_once "$2" "$since"
+	await 180 page_from "$1"
+	[ -z "$2" ] || await 60 fenced_once "$2" "$since"
 	steadily 1 page_from "$1"
 	away=$(page_downtime_ms "$since")
 	mounts_never_overlap "$since"

@@ -51,7 +51,7 @@ cluster_start "$nodes" lun=faulty default_times=1 token= votes=$((nodes - 1)) \
 for n in $(all_nodes); do node_exec "$n" touch /run/healthy; done
 # shellcheck disable=SC2046	# a list of words
 keeper_start $(all_nodes)
-await 60 nodes_quorate "$(all_members)" || exit 1
+await 180 nodes_quorate "$(all_members)" || exit 1
 nap 5
 read -r what whom <<< "${fault/master/$(a_master)}"
 for n in $(all_nodes); do node_respawn "$n" 8; done

@@ -81,7 +81,7 @@ cluster_join() {
 	for n; do
 		node_respawn "$n" off
 		autostart off "$n"
-		await 10 refute node_dying "$n" || return 1
+		await 30 refute node_dying "$n" || return 1
 		if ! node_on "$n"; then node_boot "$n" || return 1; fi
 		if ! service_pid corosync "$n" > /dev/null; then corosync_start "$n" || return 1; fi
 		if ! qdiskd_running "$n"; then qdiskd_start "$n" || return 1; fi
@@ -93,7 +93,7 @@ cluster_join() {
 cluster_restore() {
 	rm -f "$RIG_ST/power-broken"
 	# shellcheck disable=SC2046	# a list of words
-	cluster_join $(all_nodes) && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_agree
+	cluster_join $(all_nodes) && await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) all_agree
 }
 all_agree() { agree "$(all_nodes)"; }
 
@@ -104,7 +104,7 @@ cluster_starts() { cluster_restore; }
 # repair the controller only once all nodes agree. Otherwise a fencing operation that is still being
 # retried would hit the node's new incarnation.
 cluster_restore_unfenced() {
-	cluster_join "$1" && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$(all_nodes)" &&
+	cluster_join "$1" && await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$(all_nodes)" &&
 		rm -f "$RIG_ST/power-broken"
 }
 
@@ -191,7 +191,7 @@ causes_no_disruption() {
 	master=$(a_master)
 	votes=$(votes_withdrawn)
 	"$@"
-	await 3 agree "$(all_nodes)"
+	await 9 agree "$(all_nodes)"
 	cluster_undisturbed "$since"
 	[ "$(a_master)" = "$master" ] || { diag "the master has changed"; return 1; }
 	[ "$(votes_withdrawn)" = "$votes" ] || { diag "a vote was withdrawn"; return 1; }

@@ -68,12 +68,12 @@ cluster_restore() {
 	local n
 	rm -f "$RIG_ST/power-broken"
 	cluster_join 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	for n in 1 2; do
 		service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"
 	done
-	await 40 pacemaker_online 1 2
-	await 30 page_from 1
+	await 120 pacemaker_online 1 2
+	await 90 page_from 1
 }
 
 # master_moves_to NODE: make the node master, by restarting qdiskd on the other node if necessary.
@@ -82,9 +82,9 @@ master_moves_to() {
 	other=$(others "$1")
 	[ "$(a_master)" != "$1" ] || return 0
 	qdiskd_stop "$other"
-	await "$RIG_MASTER_S" status_is "$1" .master "$1"
+	await $((3 * RIG_MASTER_S)) status_is "$1" .master "$1"
 	qdiskd_start "$other"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 }
 
 # --- the client

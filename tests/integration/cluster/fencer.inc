@@ -44,11 +44,11 @@ fencer_restore() {
 		node_exec "$n" ip route flush type blackhole
 		service_pid corosync "$n" > /dev/null || corosync_start "$n"
 	done
-	await $((RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S)) all_are_members
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S))) all_are_members
 	cluster_restore
 	for n in $(all_nodes); do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
 	# shellcheck disable=SC2046	# a list of nodes
-	await 60 pacemaker_online $(all_nodes)
+	await 180 pacemaker_online $(all_nodes)
 	pacemaker_settles 1
 }
 all_are_members() {

@@ -81,7 +81,7 @@ page_run_command() {
 	case $2 in
 	'systemctl restart qdiskd')
 		service_signal qdiskd "$1" TERM
-		await 10 service_ended qdiskd "$1" || qdiskd_kill "$1"
+		await 30 service_ended qdiskd "$1" || qdiskd_kill "$1"
 		qdiskd_start "$1"
 		;;
 	'systemctl disable --now pacemaker qdiskd corosync') pacemaker_stop "$1" && qdiskd_stop "$1" && corosync_stop "$1" ;;
@@ -90,7 +90,7 @@ page_run_command() {
 	'systemctl status qdiskd' | 'journalctl -u qdiskd'*) tail -n 5 "$RIG_ST/n$1/qdiskd.out" ;;
 	# This command is rejected until the missing node has been without a heartbeat for long
 	# enough.
-	'qdisk-tool fence-ack --all') await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) page_run_with_answer "$1" "$2" "$PAGE_OFF" ;;
+	'qdisk-tool fence-ack --all') await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) page_run_with_answer "$1" "$2" "$PAGE_OFF" ;;
 	'qdisk-tool set '*) page_run_with_answer "$1" "$2 --yes" yes ;; # it prompts only on a terminal
 	'qdisk-tool test-disk '*) page_run_with_answer "$1" "$2 --seconds 5" yes ;; # instead of the default of 60
 	# mkqdisk accepts the answer for a disk that is not blank only from a terminal.

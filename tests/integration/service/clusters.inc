@@ -78,7 +78,7 @@ cluster_none() {	# SERVICE_NODE
 	} | pacemaker_configure stonith-timeout=60s
 	# shellcheck disable=SC2046	# a list of nodes
 	corosync_start $(all_nodes)
-	await 20 nodes_quorate "$(all_members)"
+	await 60 nodes_quorate "$(all_members)"
 	# shellcheck disable=SC2046
 	pacemaker_start $(all_nodes)
 }
@@ -94,12 +94,12 @@ cluster_add() {	# SERVICE_NODE
 disk_add() {
 	local adder
 	# shellcheck disable=SC2046	# a list of nodes
-	await 60 pacemaker_online $(all_nodes)
+	await 180 pacemaker_online $(all_nodes)
 	node_exec 1 install -m 755 "$RIG_DIR/manager_stand_in" /usr/sbin/crm
 	node_exec 1 rm -f /var/lib/pcsd/known-hosts
 	node_exec 1 qdisk-tool add-disk /dev/qlun --yes > "$RIG_ST/n1/add.out" 2>&1 &
 	adder=$!
-	await 60 test -e "$RIG_ST/service"
+	await 180 test -e "$RIG_ST/service"
 	qdiskd_without_cluster_conf
 	# shellcheck disable=SC2046
 	qdiskd_start $(all_nodes)
@@ -116,7 +116,7 @@ tool_spawn() {
 	node_spawn "$1" sh -c 'input=$1; shift; echo "$input" | qdisk-tool "$@"; echo $? > "$0"' \
 		"$RIG_ST/n$1/tool.exit" "${@:2}" > "$RIG_ST/n$1/tool.out" 2>&1
 }
-tool_succeeds() { await 120 test -s "$RIG_ST/n$1/tool.exit" && [ "$(cat "$RIG_ST/n$1/tool.exit")" = 0 ]; }
+tool_succeeds() { await 360 test -s "$RIG_ST/n$1/tool.exit" && [ "$(cat "$RIG_ST/n$1/tool.exit")" = 0 ]; }
 
 # setup always writes knet, so its file is edited before corosync starts. udpu has no encryption.
 setup_changes_to_udpu() {	# NODE
@@ -133,7 +133,7 @@ cluster_set_up() {
 		[ "$TRANSPORT" = knet ] || setup_changes_to_udpu "$n"
 	done
 	tool_spawn "$1" "" setup /dev/qlun --yes --name rig "${@:2}"
-	await 60 grep -qs 'this code' "$RIG_ST/n$1/tool.out"
+	await 180 grep -qs 'this code' "$RIG_ST/n$1/tool.out"
 	code=$(sed -n 's/.*this code.*: *//p' "$RIG_ST/n$1/tool.out")
 	for n in $(others "$1"); do tool_spawn "$n" "$code" join /dev/qlun; done
 	for n in $(all_nodes); do tool_succeeds "$n"; done
@@ -187,7 +187,7 @@ cluster_conf() {	# SERVICE_NODE
 		node_exec "$n" qdiskd -t -o /etc/corosync/corosync.conf > /dev/null
 		node_spawn "$n" "$RIG_DIR/systemctl_stand_in" restart corosync
 	done
-	await 30 nodes_quorate "$(all_members)"
+	await 90 nodes_quorate "$(all_members)"
 	# shellcheck disable=SC2046	# a list of nodes
 	qdiskd_start $(all_nodes)
 	# shellcheck disable=SC2046
@@ -208,9 +208,9 @@ cluster_make() {
 	: > "$RIG_ST/page.log"
 	rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"
 	# shellcheck disable=SC2046	# a list of nodes
-	await 60 pacemaker_online $(all_nodes)
-	await 60 served_by "$3"
+	await 180 pacemaker_online $(all_nodes)
+	await 180 served_by "$3"
 	# setup makes services sticky. Otherwise they would be down again when a node rejoins.
 	[ "$1" = setup ] || node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
-	[ "$1" = none ] || for n in $(all_nodes); do await 30 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
+	[ "$1" = none ] || for n in $(all_nodes); do await 90 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
 }

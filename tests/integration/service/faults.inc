@@ -157,9 +157,9 @@ fault_power_and_bmc() {
 # master has recorded that on the disk, this node loses power too.
 fault_second_power() {
 	truth_inject unknown 3 fault_power 3
-	await 60 node_on 3
-	await 60 cluster_at_rest 1
-	! has_disk || await 30 log_contains 1 "fence node n3 success"
+	await 180 node_on 3
+	await 180 cluster_at_rest 1
+	! has_disk || await 90 log_contains 1 "fence node n3 success"
 	nap 5
 	fault_power "$1"
 }
@@ -224,7 +224,7 @@ fault_request_with_hung_qdiskd() {
 	fault_request "$1"
 	[ "$kind" = none ] || after_death "$1" qdiskd_thaw "$(another_node "$1")" &
 }
-after_death() { ! await 100 has_died "$1" || "${@:2}"; }
+after_death() { ! await 300 has_died "$1" || "${@:2}"; }
 has_died() { [ -n "$(node_deaths "$1" 0)" ]; }
 
 # ---- Particular networks and configurations ----
@@ -320,7 +320,7 @@ prepare_service_port_with_slow_agent() { second_network && agents_slow_down; }
 fault_service_port_with_slow_agent() { fault_port "$1"; }
 
 # No cluster survives the next two. They check that 'qdisk-tool status' says so beforehand.
-status_warns() { [ "$kind" = none ] || await 90 status_is "$1" .safe false; }
+status_warns() { [ "$kind" = none ] || await 270 status_is "$1" .safe false; }
 
 prepare_power_beside_standby() {
 	node_exec 1 crm_attribute --node "n$(another_node "$1")" --name standby --update on
@@ -368,7 +368,7 @@ has_disk() { [ "$kind" != none ]; }
 disk_path() { ! has_disk || lun_path "$(comma "$1")" "${@:2}"; }
 
 # disk_was_hit NODE: wait until a request of the node has been hung, delayed or failed.
-disk_was_hit() { ! has_disk || await 5 has_faulty_requests "$1"; }
+disk_was_hit() { ! has_disk || await 15 has_faulty_requests "$1"; }
 has_faulty_requests() { [ $(($(lun_count "$1" r faulty) + $(lun_count "$1" w faulty))) -gt 0 ]; }
 
 # shared_cable_down NODES, shared_cable_up NODES: the disk is reached by iSCSI or NFS over the only
@@ -452,15 +452,15 @@ nodes_rejoin() {
 		echo "$1" > "$RIG_ST/n$n/boot-delay"
 		autostart "$n"
 		node_respawn "$n" 0.5
-		await 10 node_exec "$n" grep -q 'dc-deadtime.*20s' /var/lib/pacemaker/cib/cib.xml
+		await 30 node_exec "$n" grep -q 'dc-deadtime.*20s' /var/lib/pacemaker/cib/cib.xml
 	done
 }
 
 all_have_rejoined() {
 	# shellcheck disable=SC2046	# a list of nodes
-	await 60 pacemaker_online $(all_nodes)
+	await 180 pacemaker_online $(all_nodes)
 	pacemaker_is_idle
-	! has_disk || await 30 status_is 1 .safe true
+	! has_disk || await 90 status_is 1 .safe true
 }
 
 # The node is shut down in the order in which systemd stops the services, and stays off.
@@ -487,8 +487,8 @@ fault_boot_into_partition() {
 		add chain bridge rig forward { type filter hook forward priority 0; }
 		add rule bridge rig forward ip saddr $RIG_NET.0/29 ip daddr $RIG_NET.0/29 drop"
 	unreachable "$(another_node "$1")" "$1"
-	await 30 some_node_died
-	await 30 all_run_pacemaker
+	await 90 some_node_died
+	await 90 all_run_pacemaker
 }
 some_node_died() { grep -q death "$RIG_ST/events"; }
 all_run_pacemaker() {
@@ -502,7 +502,7 @@ fault_quick_reboot() {
 	faulty+=" $1"
 	may_report 'unknown|fence-request' "$1"
 	node_reset "$1"
-	await 10 has_died "$1"
+	await 30 has_died "$1"
 	all_have_rejoined
 }
 
@@ -543,7 +543,7 @@ qdiskd_restart() {
 # The node is shut down for maintenance. Then qdiskd is killed, or restarted, on the other one.
 leave_peer_alone() {
 	shut_down "$1"
-	await 20 nodes_quorate "$(another_node "$1")"
+	await 60 nodes_quorate "$(another_node "$1")"
 	pacemaker_is_idle
 }
 fault_last_qdiskd_killed() {
@@ -568,7 +568,7 @@ database_add() {
 	resources_add "$(primitive database ocf:pacemaker:Stateful state="$DATABASE_STATE" monitor=5 |
 		clone databases promotable=true)" \
 		"<rsc_location id='promoted-on' rsc='databases' role='Promoted' node='n$home' score='100'/>"
-	await 30 is_promoted "$home"
+	await 90 is_promoted "$home"
 	resources_add '' "<rsc_order id='web-after' first='databases' first-action='promote' then='web'/>
 		<rsc_colocation id='web-with' rsc='web' with-rsc='databases' with-rsc-role='Promoted' score='INFINITY'/>"
 	pacemaker_is_idle
@@ -606,7 +606,7 @@ fault_wrong_ranking() {
 	unreachable "$(another_node "$1")" 254
 	path_cut "$1" 253
 	fault_cluster_traffic "$1"
-	! has_disk || await 20 nodes_quorate "$1"
+	! has_disk || await 60 nodes_quorate "$1"
 }
 
 # The node's addresses are on a bridge that also has a guest, as on a hypervisor, so the bridge keeps
@@ -656,7 +656,7 @@ prepare_cluster_traffic_with_priority() {
 	gateway_add
 	property_set priority-fencing-delay 15s
 	resources_add "$(primitive spare ocf:pacemaker:Dummy monitor=10)" "$(prefers spare "$1")"
-	await 30 resource_runs spare "$1"
+	await 90 resource_runs spare "$1"
 	pacemaker_is_idle
 }
 fault_cluster_traffic_with_priority() { fault_cluster_traffic "$1"; }

@@ -165,7 +165,7 @@ predict() {
 	[ "$loss:$2" != node:1 ] || loss=master
 	asked=$(another_node "$2") row=".if_lost[] | select(.loss == \"$loss\")"
 	if [ "$2" = "$home" ] && [[ $loss == node || $loss == master ]]; then
-		await 45 status_is "$asked" "$row | .down_s > 0 or (.what and (.survives | not))" true >&2 || return 1
+		await 135 status_is "$asked" "$row | .down_s > 0 or (.what and (.survives | not))" true >&2 || return 1
 	fi
 	answer=$(qdisk_status "$asked" "$row | \"\\(.survives) \\(.node == $2 and .down_s == null)\"")
 	case $answer in
@@ -230,7 +230,7 @@ run() {
 	cluster_make "$kind" "$count" "$home"
 	truth_begin
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
-	await 10 served_by "$home"
+	await 30 served_by "$home"
 	refute grep death "$RIG_ST/events"
 	server_pid_read "$home"
 	servers_watch &

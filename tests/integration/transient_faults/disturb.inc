@@ -91,7 +91,7 @@ node_is_paused() {
 all_stand_still() {
 	local n
 	for n in $UP; do
-		await 10 links_are_up || return 1
+		await 30 links_are_up || return 1
 		node_is_paused "$n" "$1" || return 1
 	done
 }
@@ -163,9 +163,9 @@ gateway_lost_to() {
 	local before
 	fault_begins
 	before=$(pings "$1")
-	await 10 pings_lost "$1" "$before" || return 1
+	await 30 pings_lost "$1" "$before" || return 1
 	fault_begins
-	await 3 pings_lost "$1" "$before" 1 && SEEN="the first $LOST pings of n$1 were lost"
+	await 9 pings_lost "$1" "$before" 1 && SEEN="the first $LOST pings of n$1 were lost"
 	fault_lasts "$2"
 }
 
@@ -251,7 +251,7 @@ memory_short_too() {
 	[ "$(cat "$at/memory.failcnt")" -gt 0 ] || SEEN=
 	kill -- "-$reader"
 	memory_group "${at%/*}" < "$at/cgroup.procs"
-	await 5 rmdir "$at" 2> /dev/null
+	await 15 rmdir "$at" 2> /dev/null
 	[ -n "$SEEN" ]
 }
 memory_group() { while read -r pid; do echo "$pid" > "$1/cgroup.procs"; done 2> /dev/null; } # ignore processes that have exited

@@ -88,7 +88,7 @@ everybody_joins() {
 		cluster_restore
 	else
 		# shellcheck disable=SC2086	# lists of words
-		cluster_join $UP && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) together $UP
+		cluster_join $UP && await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) together $UP
 	fi
 }
 

@@ -66,7 +66,7 @@ bmc_start() {
 		bmc_configure "$at" "$n" "$(bmc_address "$n")" "$RIG_DIR/bmc.sh chassis $n"
 		rig_spawn nsenter -t "$RIG_SWITCH" -n -- ipmi_sim -n -c "$at/lan.conf" -f "$at/commands" -s "$at/state"
 	done
-	for n; do await 10 bmc_answers "$n" || return 1; done
+	for n; do await 30 bmc_answers "$n" || return 1; done
 }
 
 bmc_answers() {

@@ -82,18 +82,18 @@ delay_rule_slows_only_its_own_path() {
 	lun_path 1 tail=50
 	put_ok 1 4096 4096 ac
 	took 50 5000
-	await 5 other_path_is_fast # the rule would delay every write, and a busy machine only some
+	await 15 other_path_is_fast # the rule would delay every write, and a busy machine only some
 }
 other_path_is_fast() { put_ok 2 8192 4096 ad && took 0 45; }
 
 hung_write_completes_when_released_and_not_before() {
 	lun_path 1 hang w
 	probe_start late 1 write 4096 4096 100 b1
-	await 5 probe_printed late hung
+	await 15 probe_printed late hung
 	[ "$(lun_count 1 w hung)" = 1 ]
 	got 1 4096 4096 "ac*4096"	# reads still work
 	lun_path 1 ok
-	await 5 probe_printed late "late ok*"
+	await 15 probe_printed late "late ok*"
 	got 2 4096 4096 "b1*4096"
 	[ "$(lun_count 1 w hung)" = 0 ]
 }
@@ -101,9 +101,9 @@ hung_write_completes_when_released_and_not_before() {
 hung_write_purged_never_completes() {
 	lun_path 1 hang w
 	probe_start lost 1 write 4096 4096 100 b2
-	await 5 probe_printed lost hung
+	await 15 probe_printed lost hung
 	lun_do purge 1
-	await 5 probe_printed lost "late EIO"
+	await 15 probe_printed lost "late EIO"
 	lun_path 1 ok
 	got 1 4096 4096 "b1*4096"
 }
@@ -112,20 +112,20 @@ hang_ends_by_itself_after_maxhang() {
 	lun_do maxhang 1
 	lun_path 1 hang r
 	probe_start bound 1 read 4096 4096 100
-	await 5 probe_printed bound hung
-	await 5 probe_printed bound "late EIO"
+	await 15 probe_printed bound hung
+	await 15 probe_printed bound "late EIO"
 }
 
 twenty_hung_writes_on_one_path_leave_the_other_alone() {
 	lun_path 1 hang
 	probe_start many 1 write 65536 4096 100 c1 20
-	await 5 lun_hung_are 1 20
+	await 15 lun_hung_are 1 20
 	put_ok 2 4096 4096 c2
 	took 0 500
 	got 2 4096 4096 "c2*4096"
 	got 2 65536 4096 "00*4096"
 	lun_path 1 ok
-	await 5 probe_printed many "late ok*"
+	await 15 probe_printed many "late ok*"
 	got 2 65536 12288 "c1*4096 00*4096 c1*4096"
 }
 lun_hung_are() { [ "$(lun_count "$1" w hung)" = "$2" ]; }
@@ -254,7 +254,7 @@ node_with_hung_io_can_lose_its_power() {
 	since=$(rig_now)
 	lun_path 1 hang
 	probe_start dead 1 write 4096 4096 100 81
-	await 5 probe_printed dead hung
+	await 15 probe_printed dead hung
 	node_power_cut 1
 	[ "$(node_deaths 1 "$since")" = power ]
 	node_boot 1
@@ -267,15 +267,15 @@ node_with_hung_io_can_reboot() {
 	since=$(rig_now)
 	lun_path 1 hang
 	probe_start reboot 1 write 4096 4096 100 82
-	await 5 probe_printed reboot hung
+	await 15 probe_printed reboot hung
 	node_respawn 1 0.2
 	node_exec 1 "$RIG_BIN/nodereboot" restart || :
-	await 5 node_died 1 "$since" reboot
+	await 15 node_died 1 "$since" reboot
 	# shellcheck disable=SC2016	# an awk program
-	await 5 awk -v since="$since" '$1 > since && /n1 boot$/ { found = 1 } END { exit !found }' "$RIG_ST/events"
+	await 15 awk -v since="$since" '$1 > since && /n1 boot$/ { found = 1 } END { exit !found }' "$RIG_ST/events"
 	node_respawn 1 off
 	put 1 4096 4096 83 & # the path still hangs after the reboot
-	await 5 lun_hangs 1 w
+	await 15 lun_hangs 1 w
 	lun_path 1 ok
 	wait
 	got 2 4096 4096 "83*4096"
@@ -286,10 +286,10 @@ rig_stopped_with_hung_io_leaves_nothing_behind() {
 	loops=$(cat "$RIG_ST/lun.loops")
 	lun_path 1 hang
 	probe_start stop 1 read 4096 4096 100
-	await 5 probe_printed stop hung
+	await 15 probe_printed stop hung
 	lun_release() { :; } # leave the request hanging, so that only stopping the rig can end it
 	rig_stop
-	await 5 loops_free "$RIG_ST" "$loops"
+	await 15 loops_free "$RIG_ST" "$loops"
 	refute grep -q "$RIG_ST/lun.mnt" /proc/mounts
 }
 # loops_free DIRECTORY LOOPS: succeed if none of the loop devices is backed by a file in DIRECTORY.
@@ -307,15 +307,15 @@ faultlun_fails_io_and_unmounts_when_its_parent_is_killed() {
 	mkdir "$at"
 	RIG_N=1 CONF_lun=faulty CONF_sector=512 RIG_ST=$at RIG_PIDS='' bash -c ". '$RIG_DIR/rig.sh'; lun_start; lun_path 1 hang; : > '$at/ready'; nap 60" > "$at/out" 2>&1 &
 	pid=$!
-	await 10 test -e "$at/ready"
+	await 30 test -e "$at/ready"
 	"$RIG_BIN/lunprobe" "$(cat "$at/lun.loops")" read 0 4096 100 > "$at/probe" &
 	child=$!
-	await 5 grep -qs hung "$at/probe"
+	await 15 grep -qs hung "$at/probe"
 	kill -KILL $pid
-	await 5 pid_gone $child
+	await 15 pid_gone $child
 	grep -qx "late EIO" "$at/probe"
-	await 5 loops_free "$at" "$(cat "$at/lun.loops")"
-	await 5 refute grep -q "$at/lun.mnt" /proc/mounts
+	await 15 loops_free "$at" "$(cat "$at/lun.loops")"
+	await 15 refute grep -q "$at/lun.mnt" /proc/mounts
 }
 
 rig_killed_leaves_no_loop_and_no_mount() {
@@ -323,11 +323,11 @@ rig_killed_leaves_no_loop_and_no_mount() {
 	mkdir "$at"
 	env -u RIG_TOP RIG_BIN="$RIG_BIN" RIG_BUILD="$RIG_BUILD" bash "$RIG_DIR/faultlun_test.sh" victim > "$at/out" 2> "$at/err" &
 	pid=$!
-	await 10 grep -q /dev/loop "$at/out"
+	await 30 grep -q /dev/loop "$at/out"
 	loop=$(cat "$at/out")
 	top=$(cat "/sys/block/${loop#/dev/}/loop/backing_file")
 	kill -KILL $pid
-	await 5 loops_free "$top" "$loop"
+	await 15 loops_free "$top" "$loop"
 }
 
 partial_sector_write_is_rejected_with_4096_byte_sectors() {

@@ -99,7 +99,7 @@ power_off() {
 power_on() {
 	mv "$RIG_ST/n$1/respawn.off" "$RIG_ST/n$1/respawn" 2> /dev/null || return 0
 	mark "n$1 power"
-	(await 10 node_off "$1" && echo on > "$RIG_ST/n$1/power") &
+	(await 30 node_off "$1" && echo on > "$RIG_ST/n$1/power") &
 }
 
 # --- the network

@@ -52,9 +52,9 @@ reaches() {
 # fault and wait until the service runs again.
 lasts() {
 	fault_begin "$2" 1
-	await 10 "$3" "$1" 1
+	await 30 "$3" "$1" 1
 	fault_end "$2" 1
-	await 10 runs "$1" 1
+	await 30 runs "$1" 1
 }
 
 # All processes must freeze, whether node-keeper.sh, service_start or the node's init started them.
@@ -62,7 +62,7 @@ freeze_fault_pauses_all_processes() {
 	service_start ticker 1 sh -c 'while sleep 0.1; do :; done'
 	refute is_paused 1
 	fault_begin freeze 1
-	await 10 is_paused 1
+	await 30 is_paused 1
 	refute is_paused 2
 	fault_end freeze 1
 	refute is_paused 1
@@ -70,9 +70,9 @@ freeze_fault_pauses_all_processes() {
 
 freeze_fault_pauses_all_processes_after_reboot() {
 	fault_begin power 1
-	await 10 node_off 1
+	await 30 node_off 1
 	fault_end power 1
-	await 20 runs qdiskd 1
+	await 60 runs qdiskd 1
 	freeze_fault_pauses_all_processes
 }
 
@@ -87,18 +87,18 @@ daemon_faults_terminate_or_suspend_the_daemon() {
 
 daemon_is_restarted() {
 	local before
-	await 10 runs qdiskd 1
+	await 30 runs qdiskd 1
 	before=$(service_pid qdiskd 1)
 	fault_begin restart 1
-	await 10 is_another qdiskd 1 "$before"
+	await 30 is_another qdiskd 1 "$before"
 }
 
 signals_arrive() {
 	local before
-	await 10 status_is 1 .node_id 1 # until its handlers are installed, SIGHUP kills the daemon
+	await 30 status_is 1 .node_id 1 # until its handlers are installed, SIGHUP kills the daemon
 	before=$(log_count 1 "configuration reloaded")
 	fault_begin storm 1
-	await 10 log_grown 1 "configuration reloaded" "$before"
+	await 30 log_grown 1 "configuration reloaded" "$before"
 }
 
 cable_fault_blocks_both_directions() {
@@ -107,7 +107,7 @@ cable_fault_blocks_both_directions() {
 	refute reaches 1 2
 	refute reaches 2 1
 	fault_end cable 1
-	await 10 reaches 1 2
+	await 30 reaches 1 2
 }
 
 cut_is_one_way() {
@@ -115,7 +115,7 @@ cut_is_one_way() {
 	refute reaches 1 2
 	reaches 2 1
 	fault_end oneway "1>2"
-	await 10 reaches 1 2
+	await 30 reaches 1 2
 }
 
 cuts_are_between_two_nodes() {
@@ -126,9 +126,9 @@ cuts_are_between_two_nodes() {
 	fault_end pair "1=2"
 	fault_begin split 1,3/2
 	refute reaches 1 2
-	await 10 reaches 1 3
+	await 30 reaches 1 3
 	fault_end split 1,3/2
-	await 10 reaches 1 2
+	await 30 reaches 1 2
 }
 
 nofence_fault_makes_fencing_fail() {
@@ -143,7 +143,7 @@ fence_request_succeeds() { printf 'action=off\nport=n3\nsock=%s\n' "$RIG_ST/powe
 
 lun_fails() {
 	fault_begin lunhang 2
-	await 10 io_hangs 2
+	await 30 io_hangs 2
 	fault_end lunhang 2
 	refute io_hangs 2
 	fault_begin luneio 2
@@ -174,7 +174,7 @@ cluster_start 3 lun=faulty interval=500 tko=40 token=30000
 for n in $(all_nodes); do node_respawn "$n" 1; done
 # shellcheck disable=SC2046	# a list of words
 keeper_start $(all_nodes)
-for n in $(all_nodes); do await 20 runs qdiskd "$n"; done
+for n in $(all_nodes); do await 60 runs qdiskd "$n"; done
 for name in freeze_fault_pauses_all_processes freeze_fault_pauses_all_processes_after_reboot daemon_faults_terminate_or_suspend_the_daemon \
 	daemon_is_restarted signals_arrive cable_fault_blocks_both_directions cut_is_one_way cuts_are_between_two_nodes \
 	nofence_fault_makes_fencing_fail lun_fails; do

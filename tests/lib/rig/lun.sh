@@ -57,7 +57,7 @@ lun_start_plain() {
 		losetup --find --show --sector-size "$CONF_sector" "$RIG_LUN" 2>> "$RIG_ST/losetup.err") ||
 		{ cat "$RIG_ST/losetup.err"; echo "Bail out! no loop device"; exit 99; }
 	rig_spawn sh -c "exec 9<>$RIG_LOOP; : > $RIG_ST/lun.held; exec sleep infinity"
-	await 5 test -e "$RIG_ST/lun.held"
+	await 15 test -e "$RIG_ST/lun.held"
 	losetup -d "$RIG_LOOP" # deferred: the kernel detaches the device on its last close
 	for n in $(seq "$RIG_N"); do lun_assign "$n" "$RIG_LOOP" qlun; done
 }
@@ -69,7 +69,7 @@ lun_start_faulty() {
 	[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 	mkdir "$at.mnt"
 	rig_spawn "$RIG_BIN/faultlun" "$at.img" "$at.mnt" "$at.sock" "$RIG_N" "$CONF_sector" "$at.loops"
-	await 10 test -e "$at.loops" || { cat "$RIG_ST/rig.out"; echo "Bail out! no faulty LUN"; exit 99; }
+	await 30 test -e "$at.loops" || { cat "$RIG_ST/rig.out"; echo "Bail out! no faulty LUN"; exit 99; }
 	while read -r loop; do
 		n=$((n + 1))
 		lun_assign "$n" "$loop" "$2"

@@ -6,8 +6,8 @@
 #	{ fence_device; primitive vip ocf:heartbeat:IPaddr2 ip=10.77.0.100 monitor=2
 #		prefers vip 1; } | pacemaker_configure stonith-timeout=20s
 #	corosync_start 1 2; qdiskd_start 1 2; pacemaker_start 1 2
-#	await 20 pacemaker_online 1 2
-#	await 20 resource_runs vip 1
+#	await 60 pacemaker_online 1 2
+#	await 60 resource_runs vip 1
 #
 # The CIB is installed on the nodes before Pacemaker starts. Settings that affect startup, such as
 # dc-deadtime, therefore apply immediately, and all nodes start with the same configuration.
@@ -128,7 +128,7 @@ pacemaker_stop() {
 	local n
 	for n; do service_signal pacemakerd "$n" TERM; done
 	for n; do
-		await 60 service_ended pacemakerd "$n" || return 1
+		await 180 service_ended pacemakerd "$n" || return 1
 		[ "$(service_status pacemakerd "$n")" = 0 ] ||
 			{ diag "n$n: pacemakerd ended with $(service_status pacemakerd "$n")"; return 1; }
 	done

@@ -63,11 +63,12 @@ rig_now() { "$RIG_BIN/mono"; }
 exec 8<> <(:)
 nap() { read -r -t "$1" <&8 || :; }
 
-# await SECONDS COMMAND...: run the command every 100 ms until it succeeds. SECONDS is the longest
-# that this should take on an idle machine. To allow for load, await fails only after three times
-# as long.
+# await SECONDS COMMAND...: run the command every 100 ms until it succeeds, and fail after SECONDS.
+# The limit only ends a test that has failed. To allow for load, choose three times what an idle
+# machine needs at most. A result within the limit therefore does not show that qdiskd has reacted to
+# an event, if it also does the same periodically; see "Adding a test" in tests/README.
 await() {
-	local limit=$((${EPOCHREALTIME/./} + 3000000 * $1))
+	local limit=$((${EPOCHREALTIME/./} + $1 * 1000000))
 	shift
 	while ! "$@"; do
 		[ "${EPOCHREALTIME/./}" -lt "$limit" ] || { diag "deadline passed: $*"; return 1; }
@@ -190,9 +191,9 @@ rig_stop() {
 	for n in $(seq "$RIG_N"); do
 		[ ! -s "$RIG_ST/n$n/pid" ] || kill -KILL "$(cat "$RIG_ST/n$n/pid")" 2> /dev/null
 	done
-	for pid in $RIG_PIDS; do await 10 pid_gone "$pid"; done
+	for pid in $RIG_PIDS; do await 30 pid_gone "$pid"; done
 	for n in $(seq "$RIG_N"); do
-		[ ! -s "$RIG_ST/n$n/pid" ] || await 10 pid_gone "$(cat "$RIG_ST/n$n/pid")"
+		[ ! -s "$RIG_ST/n$n/pid" ] || await 30 pid_gone "$(cat "$RIG_ST/n$n/pid")"
 	done
 	for n in $(seq "$RIG_N"); do rm -f "$RIG_ST/n$n/pid"; done
 	lun_stop
@@ -217,7 +218,7 @@ switch_start() {
 	local bridge
 	rig_spawn unshare --net sleep infinity
 	export RIG_SWITCH=$RIG_LAST
-	await 5 switch_ready
+	await 15 switch_ready
 	in_switch ip link set lo up
 	for bridge in $RIG_BRIDGES; do
 		in_switch ip link add "$bridge" type bridge stp_state 0 forward_delay 0 mcast_snooping 0
@@ -273,7 +274,7 @@ rig_heal() { rig_split "$(seq -s ' ' "$RIG_N")"; }
 # Start the power controller with its socket.
 power_start() {
 	rig_spawn socat -t 30 "UNIX-LISTEN:$RIG_ST/power.sock,fork" "EXEC:$RIG_DIR/power.sh"
-	await 5 test -S "$RIG_ST/power.sock"
+	await 15 test -S "$RIG_ST/power.sock"
 }
 
 node_create() {
@@ -296,7 +297,7 @@ node_create() {
 node_boot() {
 	local n
 	for n; do echo on > "$RIG_ST/n$n/power"; done
-	for n; do await 20 node_on "$n" || return 1; done
+	for n; do await 60 node_on "$n" || return 1; done
 }
 
 # node_on NODE: succeed if the node has booted. node_off NODE: succeed if it is dead.
@@ -321,7 +322,7 @@ node_power_cut() {
 		[ ! -S "$RIG_ST/data.sock" ] || data_path "$n" err rw
 		kill -KILL "$(cat "$RIG_ST/n$n/pid")"
 	done
-	for n; do await 10 node_off "$n"; done
+	for n; do await 30 node_off "$n"; done
 }
 
 # node_respawn NODE SECONDS|off: set whether, and after what delay, a dead node boots again. The

@@ -18,7 +18,7 @@ agent_exits_with() {
 
 rig_starts_three_nodes_that_form_a_membership() {
 	corosync_start 1 2 3
-	await 15 nodes_quorate 1,2,3
+	await 45 nodes_quorate 1,2,3
 }
 
 node_sees_no_block_device_but_the_lun() {
@@ -52,38 +52,38 @@ every_test_container_hides_sysrq() {
 
 split_has_one_quorate_side_and_heals() {
 	rig_split "1 2" "3"
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
-	await "$RIG_MEMBERSHIP_S" node_blocked 3 3
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked 3 3
 	node_exec 1 ping -q -c 1 -W 2 $RIG_NET.2 > /dev/null
 	refute node_exec 1 ping -q -c 1 -W 1 $RIG_NET.3 > /dev/null
 	rig_heal
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 }
 
 cable_pulled_cuts_one_node_off() {
 	cable_down 1
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 2,3
-	await "$RIG_MEMBERSHIP_S" node_blocked 1 1
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 2,3
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked 1 1
 	cable_up 1
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 }
 
 sampler_survives_the_death_of_corosync() {
 	corosync_kill 3
-	await 5 corosync_is_down 3
+	await 15 corosync_is_down 3
 	corosync_start 3
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 }
 
 power_cut_node_dies_and_stays_off() {
 	node_power_cut 3
 	[ "$(node_deaths 3 "$since")" = power ]
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2
 	node_off 3
 	corosync_is_down 3
 	node_boot 3
 	corosync_start 3
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 }
 
 # chassis.sh records a death shortly before it removes the pid file, so wait for a different pid.
@@ -98,13 +98,13 @@ reboot_syscall_restarts_its_node_only() {
 	node_respawn 3 0.5
 	node_exec 3 "$RIG_BIN/nodereboot" check
 	node_exec 3 "$RIG_BIN/nodereboot" restart || :
-	await 10 node_died 3 "$since" reboot
-	await 10 node_has_another_init 3 "$old"
+	await 30 node_died 3 "$since" reboot
+	await 30 node_has_another_init 3 "$old"
 	[ "$(cat "$RIG_ST/n1/pid" "$RIG_ST/n2/pid")" = "$before" ]
 	[ "$(cat /proc/sys/kernel/random/boot_id)" = "$machine" ]
 	node_respawn 3 off
 	corosync_start 3
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2,3
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 }
 
 reboot_helper_refuses_to_run_outside_a_node() {
@@ -144,17 +144,17 @@ rig_stopped_leaves_nothing_behind() {
 	pids=$(cat "$RIG_ST"/n?/pid 2> /dev/null)
 	rig_stop
 	for pid in $pids; do pid_gone "$pid"; done
-	await 5 loop_free "$lun"
+	await 15 loop_free "$lun"
 }
 loop_free() { [ -z "$(losetup -j "$1")" ]; }
 
 # Check that the samplers detect a real split brain: in corosync's two_node mode, both partitions
 # stay quorate. This cannot run as a scenario, because a split brain fails every scenario.
 real_split_brain_is_found() {
-	corosync_start 1 2 && await 15 nodes_quorate 1,2 || return 1
+	corosync_start 1 2 && await 45 nodes_quorate 1,2 || return 1
 	assert_no_split_brain || return 1
 	rig_split 1 2
-	await "$RIG_MEMBERSHIP_S" node_quorate 1 1 && await "$RIG_MEMBERSHIP_S" node_quorate 2 2 || return 1
+	await $((3 * RIG_MEMBERSHIP_S)) node_quorate 1 1 && await $((3 * RIG_MEMBERSHIP_S)) node_quorate 2 2 || return 1
 	"$RIG_BIN/split_brain_check" -n 1,2 "$RIG_ST"/n[12]/samples | grep -q "^no-split-brain violated: n1 {1} and n2 {2}"
 }
 

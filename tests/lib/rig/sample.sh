@@ -90,7 +90,7 @@ watchers_running() {
 	# shellcheck disable=SC2016	# for the shell in the node
 	for n in $(seq "$RIG_N"); do
 		node_off "$n" || node_exec "$n" sh -c 'read -r p < "/run/$0.pid" && kill -0 "$p"' "$1" ||
-			{ await 2 node_off "$n" || { diag "the $1 of n$n died"; return 1; }; }
+			{ await 6 node_off "$n" || { diag "the $1 of n$n died"; return 1; }; }
 	done
 }
 

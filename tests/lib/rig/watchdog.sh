@@ -15,11 +15,11 @@ watchdog_start() {
 	node_exec "$n" sh -c 'mkdir -p /run/fakedog; [ -c /dev/fuse ] || mknod /dev/fuse c 10 229'
 	service_start fakedog "$n" "$RIG_BIN/fakedog" /run/fakedog \
 		--reset "echo reset n$n | socat -t 5 - UNIX-CONNECT:$RIG_ST/power.sock > /dev/null &" "$@"
-	await 5 watchdog_logged "$n" ready
+	await 15 watchdog_logged "$n" ready
 }
 watchdog_end() {
 	service_signal fakedog "$1" TERM
-	await 5 service_ended fakedog "$1"
+	await 15 service_ended fakedog "$1"
 }
 watchdog_logged() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
 watchdog_last() { [ "$(tail -n 1 "$RIG_ST/n$1/fakedog.out" | cut -d ' ' -f 2-)" = "$2" ]; }

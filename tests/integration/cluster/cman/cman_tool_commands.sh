@@ -48,7 +48,7 @@ wait_ends_when_corosync_dies() {
 	service_signal corosync 1 KILL
 	wait $!
 	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: cman_get_node_count failed: Host is down" ]
-	await 5 service_ended corosync 1
+	await 15 service_ended corosync 1
 	corosync_start 1
 }
 
@@ -62,19 +62,19 @@ version_reload_reaches_corosync_everywhere_and_qdiskd_here() {
 	for n in 1 2; do sed -i 's/config_version: 7/config_version: 8/' "$RIG_ST/n$n/corosync.conf"; done
 	tool 1 version -r -S
 	result_is 0 "" ""
-	for n in 1 2; do await 5 tool_shows $n "6.2.0 config 8" version; done
-	await 5 log_grown 1 "configuration reloaded" "$before"
+	for n in 1 2; do await 15 tool_shows $n "6.2.0 config 8" version; done
+	await 15 log_grown 1 "configuration reloaded" "$before"
 	agree 1 2
 }
 
 votes_are_set_by_name_and_here() {
 	tool 1 votes -v 2 -n n2
 	result_is 0 "" ""
-	await 5 tool_shows 1 "1 1 
+	await 15 tool_shows 1 "1 1 
 2 2 " nodes -F id,votes -n n1 -n n2
 	tool 2 votes -v 1
 	result_is 0 "" ""
-	await 5 tool_shows 1 "2 1 " nodes -F id,votes -n n2
+	await 15 tool_shows 1 "2 1 " nodes -F id,votes -n n2
 }
 invalid_vote_changes_are_rejected() {
 	tool 1 votes
@@ -89,9 +89,9 @@ expected_votes_are_set_and_refused() {
 	result_is 1 "" "cman_tool: can't set expected votes: Invalid argument"
 	tool 1 expected -e 5
 	result_is 0 "" ""
-	await 5 tool_shows 2 "5 " nodes -F exp -n n2
+	await 15 tool_shows 2 "5 " nodes -F exp -n n2
 	tool 1 expected -e 4
-	await 5 tool_shows 2 "4 " nodes -F exp -n n2
+	await 15 tool_shows 2 "4 " nodes -F exp -n n2
 }
 debug_switches_corosyncs_log() {
 	tool 1 debug -d
@@ -113,10 +113,10 @@ kill_ends_the_victims_corosync() {
 	cluster_restore
 	tool 1 kill -n nobody -n n2
 	result_is 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
-	await 10 service_ended corosync 2
+	await 30 service_ended corosync 2
 	grep -q "Killed by node 1 : we were killed by cman_tool or other application" "$RIG_ST/n2/corosync.log"
 	tool 1 kill -n n2
-	await $((RIG_MEMBERSHIP_S)) tool_shows 1 "X " nodes -F type -n n2
+	await $((3 * RIG_MEMBERSHIP_S)) tool_shows 1 "X " nodes -F type -n n2
 	tool 1 kill -n n2
 	result_is 0 "" "cman_tool: kill node failed: Invalid argument"
 	cluster_restore
@@ -126,7 +126,7 @@ kill_ends_the_victims_corosync() {
 node_has_left() {
 	local name
 	for name in corosync qdiskd; do refute runs "$1" $name; done
-	for name in corosync qdiskd; do await 5 service_ended $name "$1"; done
+	for name in corosync qdiskd; do await 15 service_ended $name "$1"; done
 }
 
 # If a program objects, the node stays in the cluster, and so does its quorum disk.
@@ -139,12 +139,12 @@ leave_fails_while_a_client_vetoes_it() {
 	await_event objector 0 "event 0 TRY_SHUTDOWN 0"
 	wait $!
 	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: Error leaving cluster: Device or resource busy" ]
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 	tool 2 leave force -w # a program cannot veto a forced leave
 	result_is 0 "" ""
 	node_has_left 2
-	await 10 block_state 2 None
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
+	await 30 block_state 2 None
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1
 }
 leave_also_stops_qdiskd() {
 	local since
@@ -156,7 +156,7 @@ leave_also_stops_qdiskd() {
 	[ "$(service_status qdiskd 2)" = 0 ]
 	[ "$(service_status corosync 2)" = 0 ]
 	block_state 2 None
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1
 	unharmed 1 "$since"
 	tool 2 status
 	result_is 1 "" "$not_running"

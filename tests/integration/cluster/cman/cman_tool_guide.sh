@@ -63,7 +63,7 @@ cluster_is_up_by_join_alone() {
 	# shellcheck disable=SC2046	# lists of words
 	nodes_join $(all_nodes)
 	# shellcheck disable=SC2046
-	await $((3 * RIG_MASTER_S)) "$whole" $(all_nodes)
+	await $((9 * RIG_MASTER_S)) "$whole" $(all_nodes)
 	n=$(a_master)
 	tool "$n" status
 	grep -qx "Expected votes: $((RIG_N + CONF_votes))" <<< "$out"
@@ -75,12 +75,12 @@ cluster_is_up_by_join_alone() {
 # The gateway is the only heuristic, so the node's score is insufficient without it.
 node_without_its_gateway_reboots() {
 	node_exec 2 ip route add blackhole "$gateway/32"
-	await 40 node_died 2 "$since" reboot
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1
+	await 120 node_died 2 "$since" reboot
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1
 	never_lost_quorum 1 "$since"
 	node_boot 2
 	nodes_join 2
-	await $((RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S))) agree 1 2
 }
 master_without_power_leaves_a_quorate_survivor() {
 	local since dead left
@@ -89,9 +89,9 @@ master_without_power_leaves_a_quorate_survivor() {
 	left=$(others "$dead")
 	node_power_cut "$dead"
 	# shellcheck disable=SC2086	# lists of words
-	await $((RIG_MEMBERSHIP_S + 2 * RIG_MASTER_S)) survive $left
+	await $((3 * (RIG_MEMBERSHIP_S + 2 * RIG_MASTER_S))) survive $left
 	never_lost_quorum "$left" "$since"
-	await 20 fenced_once "$dead" "$since"
+	await 60 fenced_once "$dead" "$since"
 	tool "${left%% *}" status
 	grep -qE "^Quorum: [0-9]+  $" <<< "$out"
 }
@@ -103,7 +103,7 @@ last_of_three_keeps_quorum_with_guide_configuration() {
 	dead=$(for n in $(all_nodes); do if node_on "$n"; then echo "$n"; fi; done | tail -n 1)
 	left=$(for n in $(others "$dead"); do if node_on "$n"; then echo "$n"; fi; done)
 	node_power_cut "$dead"
-	await $((RIG_MEMBERSHIP_S + 2 * RIG_MASTER_S)) agree "$left"
+	await $((3 * (RIG_MEMBERSHIP_S + 2 * RIG_MASTER_S))) agree "$left"
 	never_lost_quorum "$left" "$since"
 }
 

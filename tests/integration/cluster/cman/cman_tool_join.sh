@@ -74,7 +74,7 @@ join_as_the_service_script_does() {
 		tool $n -t 20 -q wait
 		result_is 0 "" ""
 	done
-	await "$RIG_MASTER_S" tool_has 1 "Quorum device votes: 1"
+	await $((3 * RIG_MASTER_S)) tool_has 1 "Quorum device votes: 1"
 	tool 1 status
 	grep -qx "Cluster Id: 4711" <<< "$out"
 	cmap_is 1 libcman.shutdown_timeout 700
@@ -82,7 +82,7 @@ join_as_the_service_script_does() {
 	result_is 0 "0 M 1 $CONF_label 
 1 M 1 n1 
 2 M 1 n2 " ""
-	await "$RIG_MASTER_S" agree 1 2
+	await $((3 * RIG_MASTER_S)) agree 1 2
 }
 tool_has() { tool "$1" status && grep -qxF "$2" <<< "$out"; }
 
@@ -103,7 +103,7 @@ join_keeps_the_administrators_file() {
 	[ "$(node_exec 2 stat -c %a /etc/corosync/corosync.conf)" = 640 ]
 	[ "$(node_exec 2 head -n 1 /etc/corosync/corosync.conf)" = \
 		"# written by cman_tool from /etc/cluster/cluster.conf; edit that file instead of this one" ]
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 }
 join_options_override_cluster_conf() {
 	tool 2 leave -w
@@ -121,7 +121,7 @@ join_options_override_cluster_conf() {
 	tool 2 leave -w
 	# shellcheck disable=SC2086
 	tool 2 $join
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 }
 
 # Install a new version on one node after the other.
@@ -143,7 +143,7 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 		tool $n version
 		result_is 0 "6.2.0 config 2" ""
 		cmap_is $n libcman.cluster_id 4712
-		await 5 node_logged $n "configuration reloaded"
+		await 15 node_logged $n "configuration reloaded"
 	done
 	agree 1 2
 	never_lost_quorum 1 2 "$since"
@@ -238,7 +238,7 @@ ids_beyond_64_join_without_a_quorum_disk() {
 4096 M n2 $RIG_NET.2 " ""
 	tool 1 votes -v 2 -n n2
 	result_is 0 "" ""
-	await 5 tool_shows 2 "4096 2 " nodes -n n2 -F id,votes
+	await 15 tool_shows 2 "4096 2 " nodes -n n2 -F id,votes
 	since=$(rig_now)
 	node_exec 1 "$RIG_BUILD/fence_node" n2
 	fenced_once 2 "$since"

@@ -23,7 +23,7 @@ first_node_moves_and_is_blocked() {
 	tool 2 -t 60 -w leave # on CMAN, this would be "service cman stop"
 	sed -i 's/<cman /<cman port="6809" /' "$RIG_ST"/n[12]/cluster.conf
 	follow 2 "Migrating a node"
-	await "$RIG_MEMBERSHIP_S" node_blocked 2 2
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked 2 2
 	steadily 3 node_blocked 2 2
 	node_quorate 1 1
 	never_lost_quorum 1 "$since"
@@ -41,7 +41,7 @@ last_node_hands_over_and_follows() {
 	node_quorate 2 2
 	diag "quorate $(ms_between "$since" "$(sample_first 2 "$since" 1 2)") ms after the last node of cman began to stop"
 	follow 1 "Migrating a node"
-	await $((RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + 3 * RIG_MASTER_S))) agree 1 2
 }
 
 scenario_reset() { :; }

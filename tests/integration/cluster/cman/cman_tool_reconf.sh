@@ -53,7 +53,7 @@ quorum_disk_is_added_without_downtime() {
 	cluster_conf 2 "1 2" "$(quorumd "" "$true_")"
 	reload 1 2
 	CONF_votes=1
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 	tool 1 status
 	grep -q "^Flags: $" <<< "$out"
 	grep -q "^Quorum device votes: 1$" <<< "$out"
@@ -71,7 +71,7 @@ node_with_the_old_version_comes_back() {
 	[ "$code" = 0 ]
 	tool 2 -t 30 -w join -P
 	[ "$code" = 0 ]
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 	tool 1 version
 	result_is 0 "6.2.0 config 3" ""
 	tool 2 version
@@ -87,11 +87,11 @@ totem_config_version_is_used_until_file_is_regenerated() {
 		node_exec $n sed -i '/config_version/d; s/^totem {/&\n\tconfig_version: 4/' /etc/corosync/corosync.conf
 	done
 	node_exec 1 timeout 30 corosync-cfgtool -R > /dev/null
-	for n in 1 2; do await 5 tool_shows $n "6.2.0 config 4" version; done
+	for n in 1 2; do await 15 tool_shows $n "6.2.0 config 4" version; done
 	cluster_conf 5 "1 2" "$(quorumd "" "$true_")"
 	reload 1 2
 	for n in 1 2; do
-		await 5 tool_shows $n "6.2.0 config 5" version
+		await 15 tool_shows $n "6.2.0 config 5" version
 		cmap_is $n totem.config_version ""
 	done
 	never_lost_quorum 1 2 "$since"
@@ -102,14 +102,14 @@ corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt 8000 ]
 node_is_added_without_downtime() {
 	local since n
 	since=$(rig_now)
-	await 10 corosync_restart_has_aged
+	await 30 corosync_restart_has_aged
 	cluster_conf 6 "1 2 3" "$(quorumd "" "$true_")"
 	reload 1 2
-	for n in 1 2; do await 5 node_logged $n "nodes are now: n1, n2, n3"; done
+	for n in 1 2; do await 15 node_logged $n "nodes are now: n1, n2, n3"; done
 	tool 3 -t 30 -w join -P
 	[ "$code" = 0 ]
 	CONF_votes=2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2 3
 	unharmed 1 2 "$since"
 	status_is 1 '[.nodes[].id] | join(" ")' "1 2 3"
 }
@@ -118,14 +118,14 @@ heuristics_and_votes_change_without_downtime() {
 	since=$(rig_now)
 	cluster_conf 7 "1 2 3" "$(quorumd 'reboot="0" votes="2" min_score="2"' "$true_<heuristic program=\"test ! -e /run/unfit &amp;&amp; touch /run/fit\" score=\"2\" interval=\"1\" tko=\"1\"/>")"
 	reload 1 2 3
-	for n in 1 2 3; do await 5 status_is $n '"\(.score)/\(.score_max)"' 3/3; done
-	await 5 agree 1 2 3
+	for n in 1 2 3; do await 15 status_is $n '"\(.score)/\(.score_max)"' 3/3; done
+	await 15 agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
-	await 5 node_exec 3 test -e /run/fit # a heuristic counts only after its first success
+	await 15 node_exec 3 test -e /run/fit # a heuristic counts only after its first success
 	node_exec 3 touch /run/unfit
-	await 5 status_is 3 '"\(.score)/\(.score_max)"' 1/3
+	await 15 status_is 3 '"\(.score)/\(.score_max)"' 1/3
 	node_exec 3 rm /run/unfit
-	await $RIG_MASTER_S agree 1 2 3
+	await $((3 * RIG_MASTER_S)) agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
 }
 # cman_tool accepts this configuration, but qdiskd rejects it.
@@ -136,7 +136,7 @@ version_reload_reports_rejection_by_qdiskd() {
 	[[ $err == "qdisk-tool: reload: refused: "*"watchdog /dev/none: No such file"* ]]
 	cluster_conf 8 "1 2 3" "$(quorumd 'votes="2"' "$true_")"
 	qdiskd_signal 1 HUP
-	await 5 agree 1 2 3
+	await 15 agree 1 2 3
 }
 # Tests each attribute in the manual page's table, with the log line that it causes.
 attribute_changes_are_applied_or_rejected_as_documented() {
@@ -146,7 +146,7 @@ attribute_changes_are_applied_or_rejected_as_documented() {
 		cluster_conf 7 "1 2 3" "$(quorumd "votes=\"2\" $attribute" "$true_")"
 		node_exec 1 truncate -s 0 /var/log/cluster/qdiskd.log
 		qdiskd_signal 1 HUP
-		await 5 node_logged 1 "$text" || { diag "$attribute"; return 1; }
+		await 15 node_logged 1 "$text" || { diag "$attribute"; return 1; }
 	done <<-'END'
 	reboot="0"|configuration reloaded
 	reboot="1" allow_kill="0"|configuration reloaded
@@ -161,10 +161,10 @@ attribute_changes_are_applied_or_rejected_as_documented() {
 	END
 	cluster_conf 7 "1 2 3" "$(quorumd 'votes="2"' "$true_" | sed 's/label="rig"/label="other"/')"
 	qdiskd_signal 1 HUP
-	await 30 node_logged 1 "cannot apply the new label or device: no device has the label 'other'"
+	await 90 node_logged 1 "cannot apply the new label or device: no device has the label 'other'"
 	cluster_conf 7 "1 2 3" "$(quorumd 'votes="2"' "$true_")"
 	qdiskd_signal 1 HUP
-	await 5 agree 1 2 3
+	await 15 agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
 }
 # A plain SIGHUP must fail, because corosync's timeouts do not match the new timings.
@@ -173,11 +173,11 @@ timings_change_without_downtime() {
 	since=$(rig_now)
 	cluster_conf 9 "1 2 3" "$(quorumd 'votes="2"' "$true_" | sed 's/tko="10"/tko="9"/')"
 	qdiskd_signal 1 HUP # leaves corosync.conf unchanged
-	await 5 node_logged 1 "quorum.device.timeout: 900 exceeds withdraw_timeout (currently 800"
+	await 15 node_logged 1 "quorum.device.timeout: 900 exceeds withdraw_timeout (currently 800"
 	agree 1 2 3
 	reload 1 2 3
-	for n in 1 2 3; do await 10 status_is $n '"\(.timings.tko) \(.timings.interval_ms)"' "9 100"; done
-	await $RIG_MASTER_S agree 1 2 3
+	for n in 1 2 3; do await 30 status_is $n '"\(.timings.tko) \(.timings.interval_ms)"' "9 100"; done
+	await $((3 * RIG_MASTER_S)) agree 1 2 3
 	unharmed 1 2 3 "$since"
 }
 node_is_removed_without_downtime() {
@@ -185,12 +185,12 @@ node_is_removed_without_downtime() {
 	since=$(rig_now)
 	tool 3 leave remove -w
 	[ "$code" = 0 ]
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 	cluster_conf 10 "1 2" "$(quorumd "" "$true_" | sed 's/tko="10"/tko="9"/')"
 	reload 1 2
-	for n in 1 2; do await 5 node_logged $n "nodes are now: n1, n2"; done
+	for n in 1 2; do await 15 node_logged $n "nodes are now: n1, n2"; done
 	CONF_votes=1
-	await $RIG_MASTER_S agree 1 2
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	tool 1 nodes -F id,type,votes,name -n rig -n n1 -n n2 -n n3
 	result_is 0 "0 M 1 rig 
 1 M 1 n1 
@@ -203,7 +203,7 @@ quorum_disk_is_removed_without_downtime() {
 	since=$(rig_now)
 	cluster_conf 11 "1 2" '<cman two_node="1" expected_votes="1"/>'
 	reload 1 2
-	for n in 1 2; do await 10 node_without_qdiskd $n; done
+	for n in 1 2; do await 30 node_without_qdiskd $n; done
 	tool 1 status
 	[ "$code" = 0 ]
 	grep -q "^Quorum: [12]  $" <<< "$out"

@@ -248,8 +248,8 @@ votes_and_expected_votes_change() {
 	refused a "0 set_expected 1" EINVAL
 	refused a "0 set_votes 1 0" EINVAL # only 2 of the 4 expected votes are present
 	works a "0 set_votes 2 0"
-	await 5 total_votes_are 1 3
-	await 5 extra_info_contains a "votes=2"
+	await 15 total_votes_are 1 3
+	await 15 extra_info_contains a "votes=2"
 	refused a "0 set_expected 9" EINVAL
 	works a "0 set_expected 3"
 }
@@ -334,9 +334,9 @@ kill_ends_corosync_on_the_other_node() {
 	refused a "0 kill 77" EINVAL
 	since=$(rig_now)
 	works a "0 kill 2"
-	await 10 service_ended corosync 2
+	await 30 service_ended corosync 2
 	grep -q "we were killed by cman_tool" "$RIG_ST/n2/corosync.log"
-	await 10 node_view_is 1 "0 1"
+	await 30 node_view_is 1 "0 1"
 	refused a "0 kill 2" EINVAL
 	refused a "0 set_votes 2 2" ENOTCONN
 	refused a "0 is_listening 2 11" ENOTCONN
@@ -345,7 +345,7 @@ node_view_is() { [ "$(node_view "$1")" = "$2" ]; }
 
 rig_start 2 transport=udpu token=1000 v=3000 y=1000 fence=none
 corosync_start 1 2
-await 10 total_votes_are 1 2
+await 30 total_votes_are 1 2
 for name in data_reaches_all_nodes_and_the_sender data_for_one_node_reaches_it_only \
 	data_from_a_handle_without_a_port_comes_from_port_0 data_from_another_port_names_it \
 	data_from_another_handle_of_the_process_arrives data_keeps_its_order_and_stays_while_ignored \

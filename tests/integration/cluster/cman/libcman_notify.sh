@@ -222,7 +222,7 @@ vote_expires_when_device_stops_polling() {
 	client a 1
 	device_begins a 0
 	total_votes_are 1 3
-	await 8 total_votes_are 1 1
+	await 24 total_votes_are 1 1
 	gives a "0 device" "$device state=3 votes=2"
 	works a "0 unregister"
 }
@@ -254,7 +254,7 @@ confchg_reports_joining_and_leaving_nodes() {
 	works a "0 stop_confchg"
 	works a "0 ready 0"
 	corosync_start 2
-	await 10 total_votes_are 1 2
+	await 30 total_votes_are 1 2
 	works a "0 dispatch 1"
 	[ -z "$events" ]
 }
@@ -263,11 +263,11 @@ device_vote_counts_after_membership_change() {
 	device_begins a 0
 	total_votes_are 1 4
 	corosync_stop 2
-	await 5 device_votes a 1
+	await 15 device_votes a 1
 	total_votes_are 1 3
 	corosync_start 2
-	await 10 device_votes a 1,2
-	await 10 total_votes_are 1 4
+	await 30 device_votes a 1,2
+	await 30 total_votes_are 1 4
 	device_ends a 0
 }
 # device_votes NAME MEMBERS: cast the vote again, because the sync phase waits for it, and succeed

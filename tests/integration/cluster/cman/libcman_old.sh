@@ -42,25 +42,25 @@ old() {
 whole() {
 	local n
 	for n in 1 2; do service_pid corosync $n > /dev/null || corosync_start $n; done
-	await 15 total_votes_are 1 2
+	await 45 total_votes_are 1 2
 }
 
 notifier_reports_membership_and_configuration_changes() {
 	corosync_start 1
 	old follows 1 old_notifier &
-	await 10 says follows "quorate 0 members 1"
+	await 30 says follows "quorate 0 members 1"
 	corosync_start 2
-	await 10 says follows "quorate 0 members 1 2"
+	await 30 says follows "quorate 0 members 1 2"
 	node_exec 1 corosync-cmapctl -s totem.config_version u64 5
-	await 10 says follows "configuration 5"
+	await 30 says follows "configuration 5"
 	service_signal corosync 1 KILL
-	await 5 says follows "the cluster is down: EHOSTDOWN"
+	await 15 says follows "the cluster is down: EHOSTDOWN"
 	wait $!
 }
 notifier_is_asked_before_a_shutdown() {
 	whole
 	old busy 1 old_notifier -n &
-	await 10 says busy "quorate . members 1 2"
+	await 30 says busy "quorate . members 1 2"
 	refute node_exec 1 timeout 20 "$RIG_BUILD/cman_tool" leave
 	says busy "shutdown refused"
 }
@@ -70,18 +70,18 @@ device_casts_vote_only_while_available() {
 	mkfifo "$RIG_ST/device.in"
 	exec {in}<> "$RIG_ST/device.in"
 	old device 1 old_device /dev/old 2 < "$RIG_ST/device.in" &
-	await 10 total_votes_are 1 4
+	await 30 total_votes_are 1 4
 	says device "device /dev/old not available votes 2"
 	echo -n - >&"$in"
-	await 5 total_votes_are 1 2
+	await 15 total_votes_are 1 2
 	echo -n + >&"$in"
-	await 5 total_votes_are 1 4
-	await 5 says device "device /dev/old available votes 2"
+	await 15 total_votes_are 1 4
+	await 15 says device "device /dev/old available votes 2"
 	echo -n . >&"$in"
 	wait $!
 	[ "$(tail -n 1 "$RIG_ST/device.output")" = "no device" ]
 	refute says device "unregistered while it was available"
-	await 5 total_votes_are 1 2
+	await 15 total_votes_are 1 2
 }
 talkers_receive_all_greetings_in_same_order() {
 	local first

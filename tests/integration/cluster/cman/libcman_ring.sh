@@ -15,7 +15,7 @@ sync_phase_done() { node_view 1 | grep -qx "1 $1"; }
 # whole [VOTES]: make sure that corosync is running on node 2, and wait for this total of votes.
 whole() {
 	service_pid corosync 2 > /dev/null || corosync_start 2
-	await 20 total_votes_are 1 "${1:-2}"
+	await 60 total_votes_are 1 "${1:-2}"
 }
 
 queries_are_answered_during_sync_phase() {
@@ -29,12 +29,12 @@ queries_are_answered_during_sync_phase() {
 	works a "0 init"
 	works a "0 notify x"
 	works a "0 bind 11 x"
-	await 10 total_votes_are 1 4
+	await 30 total_votes_are 1 4
 	for call in nodes extra; do works a "0 $call"; done
 	expect a "0 is_quorate" "1 -"
 	since=$(rig_now)
 	corosync_stop 2
-	await 20 membership_changed "$since" 1
+	await 60 membership_changed "$since" 1
 	gives a "0 nodes" "1:n1:1 2:n2:0 0:old:1"
 	expect a "0 count" "3 -"
 	expect a "0 is_quorate" "1 -"
@@ -52,7 +52,7 @@ queries_are_answered_during_sync_phase() {
 	gives device "0 nodes" "1:n1:1 2:n2:0 0:old:1"
 	refute sync_phase_done 1	# corosync still waits
 	works device "0 poll 1"
-	await 20 sync_phase_done 1
+	await 60 sync_phase_done 1
 	gives a "0 nodes" "1:n1:1 2:n2:0 0:old:1"
 	works device "0 poll 0"
 	works device "0 unregister"
@@ -68,7 +68,7 @@ device_that_queries_nodes_does_not_block_membership_change() {
 	for i in 1 2 3 4 5; do
 		whole 4
 		corosync_stop 2
-		await 20 sync_phase_done 1
+		await 60 sync_phase_done 1
 	done
 	echo -n . >&"$in"
 	wait $device

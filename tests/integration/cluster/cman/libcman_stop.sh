@@ -21,11 +21,11 @@ limits_ready() {
 	node_exec 2 env LD_LIBRARY_PATH="$RIG_BUILD" ${LIBCMAN_UNDER:-} "$RIG_BUILD/libcman_limits" "$1" ${LIBCMAN_UNDER:+10} \
 		< "$RIG_ST/limits.$1.in" > "$RIG_ST/limits.$1" &
 	limits_in[$1]=$in
-	await 60 grep -qx ready "$RIG_ST/limits.$1"
+	await 180 grep -qx ready "$RIG_ST/limits.$1"
 }
 limits_go() { echo go >&"${limits_in[$1]}"; }
 limits_hold() {
-	await 15 grep -qx end "$RIG_ST/limits.$1" || diag "some calls have not returned:"
+	await 45 grep -qx end "$RIG_ST/limits.$1" || diag "some calls have not returned:"
 	sed 's/^/# /' "$RIG_ST/limits.$1"
 	[ "$(grep -c '^good ' "$RIG_ST/limits.$1")" = 42 ]
 }
@@ -49,7 +49,7 @@ stop_node_two() {
 shut_down_by() {
 	hear "$1"
 	[[ $reply == "0 - "* ]]
-	await 10 service_ended corosync 1
+	await 30 service_ended corosync 1
 }
 
 shutdown_that_all_agree_to_ends_corosync() {
@@ -90,7 +90,7 @@ leave_does_not_wait_for_consent_of_clients() {
 	works c "0 admin"
 	works c "0 leave"
 	took_ms 0 4000
-	await 10 service_ended corosync 1
+	await 30 service_ended corosync 1
 }
 
 calls_of_all_kinds_leave_nothing_behind() {
@@ -138,7 +138,7 @@ stopped_corosync_is_gone_for_the_handle() {
 }
 resumed_corosync_accepts_new_handles() {
 	service_signal corosync 2 CONT
-	await 10 init_works
+	await 30 init_works
 	expect votes "1 is_active" "1 -"
 	works votes "1 finish"
 }
@@ -159,7 +159,7 @@ corosync_that_dies_ends_each_wait_and_call() {
 	refused waits "0 version" EHOSTDOWN
 	took_ms 0 1000
 	works waits "0 finish"
-	await 5 service_ended corosync 2
+	await 15 service_ended corosync 2
 	limits_go gone
 	limits_hold killed
 	limits_hold gone

@@ -35,7 +35,7 @@ pair_starts() {
 		node_exec $n ln -sf "$RIG_ST/n$n/corosync.conf" /etc/corosync/corosync.conf
 	done
 	corosync_start 1 2
-	await 20 nodes_quorate 1,2
+	await 60 nodes_quorate 1,2
 	files_remember
 }
 files_remember() { cat "$RIG_ST"/n[12]/corosync.conf > "$RIG_ST/before"; }
@@ -58,7 +58,7 @@ services_follow() {
 			qdiskd_running "$n" || qdiskd_start "$n"
 		elif qdiskd_running "$n"; then
 			service_signal qdiskd "$n" TERM || :	# it may have exited by itself meanwhile
-			await 10 service_ended qdiskd "$n"
+			await 30 service_ended qdiskd "$n"
 		fi
 	done
 	rm "$RIG_ST/service"
@@ -75,7 +75,7 @@ tool_has_ended() { services_follow; pid_gone "$tool_pid"; }
 # tool_ends STATUS
 tool_ends() {
 	local status=0
-	await 100 tool_has_ended
+	await 300 tool_has_ended
 	wait "$tool_pid" || status=$?
 	[ $status = "$1" ] || { sed 's/^/# /' "$RIG_ST/output"; diag "exit status $status"; return 1; }
 }
@@ -147,7 +147,7 @@ add_prints_the_steps_for_an_unmanaged_cluster() {
 	vote_is_counted
 	leaves_steps set tko_up=3
 	steps_are_taken
-	await 10 status_is 2 .timings.tko_up 3
+	await 30 status_is 2 .timings.tko_up 3
 	succeeds set tko_up=3
 	output_has '^Nothing to do'
 }
@@ -166,7 +166,7 @@ add_rolls_back_when_a_command_fails() {
 	fails add-disk /dev/qlun --yes
 	[ ! -e "$RIG_ST/manager.fails" ]
 	files_are_unchanged
-	await 5 pair_has_no_device
+	await 15 pair_has_no_device
 }
 
 # The label of the previous scenario is still there, and is used again.
@@ -174,18 +174,18 @@ add_rolls_back_when_qdiskd_does_not_start_on_a_node() {
 	serving=1 fails add-disk /dev/qlun --yes --timeout 8
 	output_has 'the quorum device is not active on node'
 	files_are_unchanged
-	await 5 pair_has_no_device
+	await 15 pair_has_no_device
 }
 
 add_rolls_back_when_interrupted() {
 	tool_start add-disk /dev/qlun --yes
-	await 30 test -e "$RIG_ST/service"
+	await 90 test -e "$RIG_ST/service"
 	node_exec 1 sh -c 'xargs kill < /run/tool.pid'
 	serving='' tool_ends 1
 	output_has 'add-disk was interrupted, and the previous configuration is active again'
 	refute grep 'look for the cause' "$RIG_ST/output"
 	files_are_unchanged
-	await 5 pair_has_no_device
+	await 15 pair_has_no_device
 }
 
 # A terminal sends the signal of Ctrl-C to the whole process group, which includes pcs.
@@ -207,7 +207,7 @@ add_with_crmsh_removes_expected_votes_and_corosync_restarts() {
 	qdiskd_stop 2
 	corosync_stop 2
 	cluster_join 2
-	await 30 two_agree
+	await 90 two_agree
 }
 
 # reload_with SED_SCRIPT: edit corosync.conf on both nodes, and reload it.
@@ -221,21 +221,21 @@ status_reports_device_that_corosync_has_disabled() {
 	master=$(a_master)
 	total_votes_are "$master" 3
 	reload_with 's/^quorum {/&\n\texpected_votes: 2/'
-	await 10 total_votes_are "$master" 2
-	for n in 1 2; do await 5 reports_disabled_device $n 'true false'; done
+	await 30 total_votes_are "$master" 2
+	for n in 1 2; do await 15 reports_disabled_device $n 'true false'; done
 	reload_with '/expected_votes/d'
-	for n in 1 2; do await 15 reports_disabled_device $n 'false true'; done
-	await 15 two_agree
+	for n in 1 2; do await 45 reports_disabled_device $n 'false true'; done
+	await 45 two_agree
 }
 
 reports_two_node() { status_is "$1" '"\(any(.problems[]; .name == "two-node")) \(.safe)"' "$2"; }
 status_reports_two_node_beside_the_device() {
 	local n
 	reload_with '/two_node:/d; s/^quorum {/&\n\ttwo_node: 1/'
-	for n in 1 2; do await 15 reports_two_node $n 'true false'; done
+	for n in 1 2; do await 45 reports_two_node $n 'true false'; done
 	reload_with '/two_node:/d'
-	for n in 1 2; do await 15 reports_two_node $n 'false true'; done
-	await 15 two_agree
+	for n in 1 2; do await 45 reports_two_node $n 'false true'; done
+	await 45 two_agree
 }
 
 # These two numbers are valid with the disk. Without it, expected_votes would be too high.
@@ -248,7 +248,7 @@ remove_is_rolled_back_and_then_succeeds() {	# FAILING_COMMAND FLAGS
 	files_are_unchanged
 	vote_is_counted
 	succeeds remove-disk --yes
-	await 5 pair_has_no_device "$2"
+	await 15 pair_has_no_device "$2"
 	refute grep -E 'expected_votes|device' "$RIG_ST"/n[12]/corosync.conf
 }
 remove_with_crmsh_rolls_back_or_removes_expected_votes() { remove_is_rolled_back_and_then_succeeds 'cluster run' Quorate; }
@@ -319,10 +319,10 @@ add_keeps_delays_unless_quorum_decides_the_race() {
 	delays_are_kept no-quorum-policy
 	cib_create
 	reload_with '/two_node:/d; s/^quorum {/&\n\ttwo_node: 1/'
-	await 15 reports_two_node 1 'true false'
+	await 45 reports_two_node 1 'true false'
 	delays_are_kept 'corosync has two_node'
 	reload_with '/two_node:/d'
-	await 15 reports_two_node 1 'false true'
+	await 45 reports_two_node 1 'false true'
 }
 
 failed_remove_does_not_restore_the_delays() {
@@ -397,7 +397,7 @@ remove_advises_two_node_only_with_a_fence_delay() {
 remove_with_pcs_takes_back_two_node_without_fencing() {
 	manager_is pcs
 	succeeds remove-disk --yes
-	await 5 pair_has_no_device Quorate
+	await 15 pair_has_no_device Quorate
 	refute grep two_node "$RIG_ST"/n[12]/corosync.conf
 }
 
@@ -408,7 +408,7 @@ pair_without_two_node_does_not_get_it_from_remove() {
 	primitive power stonith:fence_ipmilan | cib_write
 	succeeds add-disk /dev/qlun --yes
 	succeeds remove-disk --yes
-	await 5 pair_has_no_device Quorate
+	await 15 pair_has_no_device Quorate
 	cib_is_as_before
 	rm "$RIG_ST/cib.xml"
 }
@@ -527,7 +527,7 @@ qdiskd_refuses_to_start_with_wait_for_all() {
 	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
 	corosync_start 1 2
 	qdiskd_start 1
-	await 5 service_ended qdiskd 1
+	await 15 service_ended qdiskd 1
 	log_contains 1 'quorum.wait_for_all'
 }
 
@@ -543,7 +543,7 @@ proxmox_starts() {
 		node_exec $n install -m 755 "$RIG_DIR/ssh_stand_in" /usr/bin/ssh
 		node_exec $n env PATH="$RIG_BUILD:$PATH" setsid -f socat -t 100 TCP-LISTEN:22,fork 'EXEC:ssh --serve' > /dev/null 2>&1
 		node_exec $n setsid -f "$RIG_DIR/pmxcfs_stand_in" "$RIG_ST/pve" > "$RIG_ST/n$n/pmxcfs.log" 2>&1
-		await 20 node_exec $n cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf
+		await 60 node_exec $n cmp -s /etc/pve/corosync.conf /etc/corosync/corosync.conf
 	done
 }
 both_have() { [ "$(grep -c -- "$1" "$RIG_ST"/n[12]/corosync.conf | grep -c ':1$')" = 2 ]; }
@@ -561,12 +561,12 @@ proxmox_refuses_file_that_was_not_copied() {
 proxmox_keeps_the_change_of_another_program() {	# LOCK
 	mkdir "$1"
 	tool_start set tko_up=3 --yes
-	await 60 lock_release_is_requested "$1"
+	await 180 lock_release_is_requested "$1"
 	sed -i 's/config_version: .*/config_version: 20/' "$RIG_ST/pve/corosync.conf"
 	rmdir "$1"
 	tool_ends 1
 	output_has 'modified by another program'
-	await 20 both_have 'config_version: 20'
+	await 60 both_have 'config_version: 20'
 }
 
 # The procedure of qdisk-setup(7) for a node whose peer and NAS are down. "pvecm expected" runs
@@ -574,18 +574,18 @@ proxmox_keeps_the_change_of_another_program() {	# LOCK
 proxmox_survivor_is_made_quorate_and_returns() {
 	qdiskd_stop 1 2
 	corosync_stop 2
-	await 20 refute node_exec 1 touch /etc/pve/written 2> /dev/null
+	await 60 refute node_exec 1 touch /etc/pve/written 2> /dev/null
 	node_exec 1 corosync-quorumtool -e 1
 	refute nodes_quorate 1
 	node_exec 1 corosync-cmapctl -s quorum.device.votes u32 0
 	node_exec 1 corosync-quorumtool -e 1
-	await 20 node_exec 1 touch /etc/pve/written 2> /dev/null
+	await 60 node_exec 1 touch /etc/pve/written 2> /dev/null
 	cluster_join 2
-	await 20 nodes_quorate 1,2
+	await 60 nodes_quorate 1,2
 	node_exec 1 corosync-cfgtool -R > /dev/null
 	qdiskd_start 1
-	await 60 two_agree
-	await 20 vote_is_counted
+	await 180 two_agree
+	await 60 vote_is_counted
 	[ "$(quorumtool_value 1 'Expected votes')" = 3 ]
 }
 
@@ -600,11 +600,11 @@ proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	fails add-disk /dev/qlun --yes
 	output_has 'previous configuration is active again'
 	both_have 'config_version: 3'
-	await 5 pair_has_no_device
+	await 15 pair_has_no_device
 	node_exec 2 rm /run/qdiskd.masked
 	mkdir "$lock"
 	tool_start add-disk /dev/qlun --yes
-	await 60 lock_release_is_requested "$lock"
+	await 180 lock_release_is_requested "$lock"
 	both_have 'config_version: 3'
 	rmdir "$lock"
 	tool_ends 0

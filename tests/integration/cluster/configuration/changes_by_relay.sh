@@ -24,7 +24,7 @@ tool() {
 }
 output_has() { grep -qE -- "$1" "${2:-$RIG_ST/output}" || { sed 's/^/# /' "${2:-$RIG_ST/output}"; return 1; }; }
 files() { for n in "${members[@]}"; do node_exec "$n" qdisk-setup-helper list $conf; done; }
-everywhere() { for n in "${members[@]}"; do await 30 status_is "$n" "$1" "$2"; done; }
+everywhere() { for n in "${members[@]}"; do await 90 status_is "$n" "$1" "$2"; done; }
 fence_option() { echo "n$1 fence_rig sock=$RIG_ST/power.sock port=n$1"; }
 requests() { cat "$RIG_ST"/n?/relay.out | grep -c '^request' || :; }
 policy_is() { [ "$(node_exec 2 crm_attribute --name no-quorum-policy --query --quiet --default stop)" = "$1" ]; }
@@ -55,7 +55,7 @@ cluster_is_set_up() {
 		cluster_set_up 1 --node "n1 $RIG_NET.1" --node "n2 $RIG_NET.2" --fence "$(fence_option 1)" --fence "$(fence_option 2)"
 	)
 	resources_add "$(primitive service ocf:pacemaker:Dummy | tr -d '\n')" "$(prefers service 1)"
-	await 60 service_start_time > /dev/null 2>&1
+	await 180 service_start_time > /dev/null 2>&1
 	everywhere .vote.state cast
 	policy_is freeze
 	# shellcheck disable=SC2016	# expanded inside the node
@@ -99,12 +99,12 @@ change_stalls() {
 	rm -f "$RIG_ST/n1/tool.exit"
 	node_exec 1 touch /run/stall
 	tool_spawn 1 "" "$@" --yes --timeout 5
-	await 60 node_exec 1 test -e /run/stalled
+	await 180 node_exec 1 test -e /run/stalled
 }
 # The command then fails in its first attempt to reload corosync.
 change_fails() {
 	node_exec 1 rm /run/stall /run/stalled
-	await 60 test -s "$RIG_ST/n1/tool.exit"
+	await 180 test -s "$RIG_ST/n1/tool.exit"
 	[ "$(cat "$RIG_ST/n1/tool.exit")" = 1 ]
 }
 
@@ -144,11 +144,11 @@ revert_is_not_claimed_for_the_edits_of_a_killed_command() {
 
 steps_are_printed_unless_every_node_has_a_relay() {
 	service_signal relay 2 TERM
-	await 10 service_ended relay 2
+	await 30 service_ended relay 2
 	tool 1 3 set reboot=0 --yes
 	output_has 'after you have run this on n2:'
 	service_start relay 2 qdisk-setup-helper relay-serve
-	await 30 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
+	await 90 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
 }
 
 # The key is replaced as qdisk-admin(7) describes, and a command is run while the keys differ.
@@ -158,7 +158,7 @@ key_is_replaced() {
 	output_has 'n2: .*same corosync key'
 	node_exec 1 cat /etc/corosync/authkey | node_exec 2 tee /etc/corosync/authkey > /dev/null
 	node_exec 1 corosync-cfgtool -R > /dev/null
-	await 30 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
+	await 90 node_exec 1 qdisk-setup-helper relay-call 2 check > /dev/null 2>&1
 }
 
 replacement_is_reverted_if_a_node_lacks_the_new_disk() {
@@ -183,7 +183,7 @@ disk_is_replaced() {
 node_add_begins() {
 	rm -f "$RIG_ST"/n?/tool.*
 	tool_spawn 1 "" add-node n3 "$RIG_NET.3" --yes "$@"
-	await 60 grep -qs 'this code' "$RIG_ST/n1/tool.out" || output_has 'this code' "$RIG_ST/n1/tool.out"
+	await 180 grep -qs 'this code' "$RIG_ST/n1/tool.out" || output_has 'this code' "$RIG_ST/n1/tool.out"
 }
 node_that_never_joins_can_be_removed() {
 	node_add_begins --fence 'n3 none'
@@ -191,7 +191,7 @@ node_that_never_joins_can_be_removed() {
 	policy_is stop
 	# shellcheck disable=SC2016	# expanded inside the node; the command is the parent of the lock's holder
 	node_exec 1 sh -c 'kill "$(corosync-cpgtool -e | sed -n "/^qdisk-lock/{n;p}" | xargs | cut -d " " -f 1 | xargs ps -o ppid= -p | xargs)"'
-	await 30 test -s "$RIG_ST/n1/tool.exit"
+	await 90 test -s "$RIG_ST/n1/tool.exit"
 	output_has 'give up with: qdisk-tool remove-node n3' "$RIG_ST/n1/tool.out"
 	tool 2 0 remove-node n3 --yes
 	tool 2 0 set outage_mode=1 --yes

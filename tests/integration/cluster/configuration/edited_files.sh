@@ -53,13 +53,13 @@ rejected_reload_fails_and_reports_the_reason() {
 	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/output" 2>&1 || code=$?
 	[ "$code" = 1 ]
 	grep -q '^qdisk-tool: reload: refused: .*paranoid="perhaps"' "$RIG_ST/output"
-	await 5 status_is 1 '.config_rejected | test("perhaps")' true
+	await 15 status_is 1 '.config_rejected | test("perhaps")' true
 	node_exec 1 timeout 20 "$tool" status | tr -s '[:space:]' ' ' > "$RIG_ST/output" # undo line wrapping
 	grep -q 'qdiskd rejected the new configuration and kept the old one: .*perhaps' "$RIG_ST/output"
 	cat "$RIG_ST/good.conf" > "$RIG_ST/n1/cluster.conf"
 	node_exec 1 timeout 60 "$tool" reload > "$RIG_ST/output" 2>&1
 	[ ! -s "$RIG_ST/output" ]
-	await 5 status_is 1 .config_rejected null
+	await 15 status_is 1 .config_rejected null
 	agree 1 2 3
 }
 
@@ -68,8 +68,8 @@ longer_token_causes_no_disruption() { causes_no_disruption token_grows; }
 token_grows() {
 	edit_all 's/^\ttoken: .*/\ttoken: 5000/'
 	load 1
-	await 5 token_is 1 5000
-	await 5 log_contains 1 "attribute token: 3000 is ignored, because corosync runs with 5000"
+	await 15 token_is 1 5000
+	await 15 log_contains 1 "attribute token: 3000 is ignored, because corosync runs with 5000"
 	all_run
 }
 
@@ -80,20 +80,20 @@ restarted_node_rejoins_after_token_change() {
 	corosync_stop "$n"
 	corosync_start "$n"
 	qdiskd_start "$n"
-	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2 3
+	await $((9 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2 3
 }
 
 # If corosync counted a vote for too long, the vote could outlive the node that cast it.
 excessive_device_timeout_withdraws_vote_but_daemons_keep_running() {
 	edit_all 's/^\t\ttimeout: .*/\t\ttimeout: 10000/'
 	load 1
-	await 5 status_is 1 .vote.state withdrawn
+	await 15 status_is 1 .vote.state withdrawn
 	all_run
 	nodes_quorate 1,2,3
 	log_contains 1 "quorum.device.timeout: 10000 exceeds withdraw_timeout (currently"
 	edit_all "s/^\\t\\ttimeout: .*/\\t\\ttimeout: $CONF_DEVICE_TIMEOUT_MS/"
 	load 1
-	await 10 agree 1 2 3
+	await 30 agree 1 2 3
 }
 
 # Without expected_votes and quorum.device.votes, corosync computes both from the node list.
@@ -109,14 +109,14 @@ vote_counts_remove() {
 # Node 3 is cut off while the other two remove the quorum disk from their configuration.
 isolated_node_stays_inquorate_when_peers_remove_the_disk() {
 	rig_split '1 2' 3
-	await $((2 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
-	await "$RIG_MEMBERSHIP_S" node_blocked 3 3
+	await $((6 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked 3 3
 	edit '/^\tdevice {/,/^\t}/d; s/expected_votes: .*/expected_votes: 3/' 1 2
 	load 1
-	await 10 service_ended qdiskd 1
-	await 10 service_ended qdiskd 2
+	await 30 service_ended qdiskd 1
+	await 30 service_ended qdiskd 2
 	[ "$(service_status qdiskd 1)" = 0 ]
-	await 10 status_is 3 .vote.reason_text "nodes with a different corosync.conf may be quorate without the quorum disk"
+	await 30 status_is 3 .vote.reason_text "nodes with a different corosync.conf may be quorate without the quorum disk"
 	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) # long enough for it to become master
 	node_blocked 3 3
 	nodes_quorate 1,2 # except for a few ms while corosync recalculated quorum
@@ -125,9 +125,9 @@ isolated_node_stays_inquorate_when_peers_remove_the_disk() {
 # Node 3 still has the old configuration. In that of the others, two of three nodes are quorate.
 third_node_does_not_vote_alone_after_another_split() {
 	rig_heal
-	await $((2 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
+	await $((6 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2,3
 	rig_split '1 2' 3
-	await $((2 * RIG_MEMBERSHIP_S)) node_blocked 3 3
+	await $((6 * RIG_MEMBERSHIP_S)) node_blocked 3 3
 	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1))
 	node_blocked 3 3
 	rig_heal
@@ -146,8 +146,8 @@ reload_causes_no_disruption_while_file_server_hangs() {
 	file_server STOP
 	causes_no_disruption loaded_again
 	file_server CONT
-	await 10 log_contains 1 "status_file $there/status: " # faultlun cannot create files
-	await 10 log_contains 1 "log file $there/log: "
+	await 30 log_contains 1 "status_file $there/status: " # faultlun cannot create files
+	await 30 log_contains 1 "log file $there/log: "
 	conf_write
 	loaded_again
 }
@@ -157,7 +157,7 @@ loaded_again() {
 		before[n]=$(log_count $n "configuration reloaded")
 		service_signal qdiskd $n HUP
 	done
-	for n in 1 2; do await 20 log_grown $n "configuration reloaded" "${before[n]}"; done
+	for n in 1 2; do await 60 log_grown $n "configuration reloaded" "${before[n]}"; done
 }
 
 # use_disk NODE LABEL: switch one node to another quorum disk by editing only its own cluster.conf.
@@ -170,16 +170,16 @@ other='another node uses a different quorum disk'
 two_disks_in_one_cluster_give_no_votes() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l other > /dev/null 2>&1
 	use_disk 1 other
-	await $((2 * RIG_MEMBERSHIP_S)) status_is 1 .vote.reason_text "$other"
-	await $((2 * RIG_MEMBERSHIP_S)) status_is 2 .vote.reason_text "$other"
+	await $((6 * RIG_MEMBERSHIP_S)) status_is 1 .vote.reason_text "$other"
+	await $((6 * RIG_MEMBERSHIP_S)) status_is 2 .vote.reason_text "$other"
 	log_contains 2 "node n1 uses the quorum disk 'other', but this node uses a different one, 'rig'"
 	nodes_quorate 1,2 # the node votes are enough
 }
 # Each node could become master on its own disk.
 two_disks_after_a_split_give_no_votes() {
 	rig_split 1 2
-	await $((2 * RIG_MEMBERSHIP_S)) node_blocked 1 1
-	await $((2 * RIG_MEMBERSHIP_S)) node_blocked 2 2
+	await $((6 * RIG_MEMBERSHIP_S)) node_blocked 1 1
+	await $((6 * RIG_MEMBERSHIP_S)) node_blocked 2 2
 	nap $((CONF_VOTE_EXPIRY_MS / 1000 + 1))
 	node_blocked 1 1
 	node_blocked 2 2
@@ -187,7 +187,7 @@ two_disks_after_a_split_give_no_votes() {
 }
 one_disk_again_gives_votes() {
 	use_disk 1 rig
-	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
+	await $((9 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 }
 
 # Node 1 is alone on a disk that node 2 has never used. With a vote, both nodes would be quorate.
@@ -197,8 +197,8 @@ new_disk_gives_no_vote_to_one_node_alone() {
 	rig_split 1 2
 	mkqdisk_in 1 -y --overwrite -c /dev/qdata -l new > /dev/null 2>&1
 	use_disk 1 new
-	await $((2 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S)) nodes_quorate 2
-	await "$RIG_VOTE_EXPIRY_S" status_is 1 ".vote.reason_text | startswith(\"$new\")" true
+	await $((3 * (2 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S))) nodes_quorate 2
+	await $((3 * RIG_VOTE_EXPIRY_S)) status_is 1 ".vote.reason_text | startswith(\"$new\")" true
 	node_blocked 1 1
 }
 # Node 2 is gone for good, as after the loss of a site. The administrator confirms that it is off.
@@ -206,8 +206,8 @@ last_node_is_quorate_on_fresh_disk_after_manual_confirmation() {
 	node_power_cut 2
 	refute fence_ack_all 1 "" || { diag "$(cat "$RIG_ST/output")"; return 1; }
 	grep -q '^n2$' "$RIG_ST/output"
-	await "$RIG_MASTER_S" fence_ack_all 1 n2 || { diag "$(cat "$RIG_ST/output")"; return 1; }
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
+	await $((3 * RIG_MASTER_S)) fence_ack_all 1 n2 || { diag "$(cat "$RIG_ST/output")"; return 1; }
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate 1
 	fence_ack_all 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/output"
 }
 

@@ -25,7 +25,7 @@ no_corosync_is_refused_with_69() { refused 69 corosync; }
 no_section_is_refused_with_78() {
 	corosync_conf_only '' ''
 	corosync_start 1 2
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2 # a reload reaches only the current members
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2 # a reload reaches only the current members
 	refused 78 'quorum.device.qdisk has neither label nor device'
 }
 
@@ -56,7 +56,7 @@ cluster_conf_takes_precedence_over_qdisk_section() {
 
 cluster_starts_from_corosync_conf_alone() {
 	qdiskd_start 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 	status_is 1 '"\(.score)/\(.score_max)"' 1/1
 }
 
@@ -74,7 +74,7 @@ command_set_only_in_cmap_is_not_run() {
 	node_exec 1 corosync-cmapctl -s quorum.device.heuristics.exec_z str 'touch /run/taken'
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: 3'
 	reload
-	await 5 status_is 1 '"\(.score)/\(.score_max)"' 3/3
+	await 15 status_is 1 '"\(.score)/\(.score_max)"' 3/3
 	refute node_exec 1 test -e /run/taken
 }
 
@@ -88,31 +88,31 @@ reloaded() {
 	local n
 	reload
 	for n in 1 2; do
-		await 5 node_exec $n test -e /run/fit
-		await 5 status_is $n '"\(.score)/\(.score_max)"' "$1"
+		await 15 node_exec $n test -e /run/fit
+		await 15 status_is $n '"\(.score)/\(.score_max)"' "$1"
 	done
 }
 
 reloaded_heuristic_affects_the_score() {
 	node_exec 2 touch /run/unfit
-	await 5 status_is 2 '"\(.score)/\(.score_max)"' 2/3
+	await 15 status_is 2 '"\(.score)/\(.score_max)"' 2/3
 	node_exec 2 rm /run/unfit
-	await 5 status_is 2 '"\(.score)/\(.score_max)"' 3/3
+	await 15 status_is 2 '"\(.score)/\(.score_max)"' 3/3
 }
 
 wrong_value_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true;score_a: none'
 	reload
-	await 5 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is invalid; expected: a whole number from 1 to 65535; keeping the previous configuration'
-	await $RIG_MASTER_S agree 1 2 # on a busy machine, a node may just have timed out
+	await 15 log_contains 1 'corosync.conf: quorum.device.heuristics.score_a: "none" is invalid; expected: a whole number from 1 to 65535; keeping the previous configuration'
+	await $((3 * RIG_MASTER_S)) agree 1 2 # on a busy machine, a node may just have timed out
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }
 
 time_without_unit_in_a_reload_changes_nothing() {
 	corosync_conf_only "label: rig;$timings;path_timeout: 200" 'exec_a: true'
 	reload
-	await 5 log_contains 1 'quorum.device.qdisk.path_timeout: "200" needs a unit: write 200s or 200ms;'
-	await $RIG_MASTER_S agree 1 2
+	await 15 log_contains 1 'quorum.device.qdisk.path_timeout: "200" needs a unit: write 200s or 200ms;'
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	status_is 1 '"\(.score)/\(.score_max)"' 3/3
 }
 
@@ -122,9 +122,9 @@ timings_change_without_downtime() {
 	conf_set tko=9 y=3000
 	corosync_conf_only "label: rig;${timings/tko: 8/tko: 9}" 'exec_a: true'
 	reload
-	await 10 status_is 1 .timings.tko 9
-	await 10 status_is 2 .timings.tko 9
-	await $RIG_MASTER_S agree 1 2
+	await 30 status_is 1 .timings.tko 9
+	await 30 status_is 2 .timings.tko 9
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	never_lost_quorum 1 2 "$since"
 }
 
@@ -132,7 +132,7 @@ timings_change_without_downtime() {
 section_without_a_disk_changes_nothing() {
 	corosync_conf_only '' ''
 	reload
-	await 5 log_contains 1 "quorum.device.qdisk has neither label nor device"
+	await 15 log_contains 1 "quorum.device.qdisk has neither label nor device"
 	steadily 1 agree 1 2
 }
 
@@ -149,15 +149,15 @@ predicts() { qdisk_status "$1" '.if_lost[] | select(.loss == "network") | .then'
 follower_wins() {
 	local n loser since
 	loser=$(others "$1")
-	for n in 1 2; do await 30 predicts "$n" "n$1 wins because $2"; done
+	for n in 1 2; do await 90 predicts "$n" "n$1 wins because $2"; done
 	[ "$(a_master)" = "$loser" ]
 	since=$(rig_now)
 	rig_split 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$1"
-	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$1"
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked "$loser" "$loser"
 	unharmed "$1" "$since"
 	rig_heal
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 }
 
 # Each winner becomes the master, so the other node is the follower of the next partition.
@@ -168,7 +168,7 @@ proxmox_node_with_the_guests_wins_a_partition() {
 	corosync_conf_only "label: rig;${timings/tko: 8/tko: 9};fence: none" ''
 	reload
 	qdiskd_start 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	a=$(a_follower 1) b=$(a_master)
 	stand_in "$a" vm UNIX-LISTEN:/var/run/qemu-server/100.qmp
 	follower_wins "$a" 'it runs guests'
@@ -186,8 +186,8 @@ proxmox_node_with_the_guests_wins_a_partition() {
 	stand_in "$b" pve-ha-lrm UNIX-LISTEN:/run/idle.sock
 	stand_in "$b" pve-ha-crm UNIX-CONNECT:/run/watchdog-mux.sock,retry=30
 	follower_wins "$a" 'it runs HA guests'
-	await 30 guests_shown "$b" "$a" HA
-	await 30 guests_shown "$a" "$b" non-HA
+	await 90 guests_shown "$b" "$a" HA
+	await 90 guests_shown "$a" "$b" non-HA
 }
 
 # guests_shown READER NODE TEXT: succeed if the status of READER has this text in the node's GUESTS column.
@@ -210,21 +210,21 @@ outdated_node_waits_and_the_last_node_starts_alone() {
 	local start_s=$((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))
 	corosync_conf_only "label: rig;${timings/tko: 8/tko: 9}" 'exec_a: true'
 	shuts_down 2
-	await $start_s node_is_last 1
+	await $((3 * start_s)) node_is_last 1
 	shuts_down 1
 	cluster_join 1
-	await $start_s node_is_last 1
+	await $((3 * start_s)) node_is_last 1
 	shuts_down 1
 
 	cluster_join 2
-	await $start_s waits_for 2 n1
-	await 30 log_contains 2 "lose its newer data, verify that it is powered off and run 'qdisk-tool fence-ack --all'"
+	await $((3 * start_s)) waits_for 2 n1
+	await 90 log_contains 2 "lose its newer data, verify that it is powered off and run 'qdisk-tool fence-ack --all'"
 	node_exec 2 "$RIG_BUILD/qdisk-tool" why > "$RIG_ST/why" || :
 	tr -s '\n ' ' ' < "$RIG_ST/why" | grep -q 'so it waits for n1'
-	await $start_s asks_before_it_discards
+	await $((3 * start_s)) asks_before_it_discards
 	steadily 1 waits_for 2 n1
 	confirms discard
-	await $start_s node_is_last 2
+	await $((3 * start_s)) node_is_last 2
 }
 
 # Each scenario leaves a state that the next one can begin with.

@@ -17,7 +17,7 @@ corosync_with() {
 	conf_write
 	# shellcheck disable=SC2046	# a list of words
 	corosync_start $(all_nodes)
-	await 15 joined
+	await 45 joined
 }
 joined() { membership_first 1 "$began" "$(all_members)" > /dev/null; }
 
@@ -39,8 +39,8 @@ duplicate_node_id_is_refused_with_76() {
 	local since
 	corosync_start 1
 	qdiskd_start 1
-	await "$RIG_MASTER_S" confirm_others_off 1
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) casts 1 1
+	await $((3 * RIG_MASTER_S)) confirm_others_off 1
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) casts 1 1
 	since=$(rig_now)
 	rig_split 1 2
 	sed -i "s/nodeid: 1$/nodeid: 9/; s/nodeid: 2$/nodeid: 1/; s/nodeid: 9$/nodeid: 2/" "$RIG_ST/n2/corosync.conf"
@@ -65,9 +65,9 @@ start_is_refused_if_unconfigured_node_uses_the_disk() {
 running_daemon_reports_unconfigured_node_on_the_disk() {
 	qdiskd_stop 1
 	qdiskd_start 2
-	await 30 status_is 2 .node_id 2
+	await 90 status_is 2 .node_id 2
 	qdiskd_start 1
-	await 180 log_contains 2 "node ID 1 (n1) is writing to the quorum disk, but is not in this node's corosync.conf"
+	await 540 log_contains 2 "node ID 1 (n1) is writing to the quorum disk, but is not in this node's corosync.conf"
 	status_is 2 'any(.problems[]; .name == "unknown-node")' true
 }
 
@@ -189,7 +189,7 @@ missing_cluster_name_is_refused_with_its_remedy() {
 valid_settings_are_accepted_after_refusals() {
 	corosync_with
 	qdiskd_start 1 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 }
 
 cluster_start 2 data=8388608

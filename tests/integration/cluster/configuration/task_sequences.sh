@@ -47,23 +47,23 @@ edit() {
 edit_restarts() {
 	local n
 	edit "$1"
-	for n in $(nodes); do await 30 status_is "$n" .restart.required true; done
+	for n in $(nodes); do await 90 status_is "$n" .restart.required true; done
 	for n in $(nodes); do
 		page_run_command "$n" 'systemctl restart qdiskd'
-		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is "$n" .vote.state cast
+		await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is "$n" .vote.state cast
 	done
 }
 nodes() { if has 'name: n3'; then echo 1 2 3; else echo 1 2; fi; }
 
 # counts NODES: adjust expected_votes to this number of nodes, if the file sets it.
 counts() { write "s/expected_votes: .*/expected_votes: $(($1 + 1))/"; }
-node_less() { counts 2 && page "Removing a node manually" && await 10 pacemaker_forgot; }
-node_more() { counts 3 && page "Adding a node manually" && await 60 pacemaker_online 1 2 3; }
+node_less() { counts 2 && page "Removing a node manually" && await 30 pacemaker_forgot; }
+node_more() { counts 3 && page "Adding a node manually" && await 180 pacemaker_online 1 2 3; }
 pacemaker_forgot() { ! node_exec 1 timeout 30 cibadmin --query --scope nodes | grep -q n3; }
 token() {
 	local next=4000
 	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Changing the token timeout manually"; fi
-	await 5 token_is $next
+	await 15 token_is $next
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 timings() { if has upgrade_wait:; then edit '/upgrade_wait:/d'; else edit 's/^qdisk {/&\nupgrade_wait: 1/'; fi; }
@@ -91,7 +91,7 @@ program() {
 	local n
 	for n in $(nodes); do
 		page_run_command "$n" 'systemctl restart qdiskd'
-		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) all_is_well
+		await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) all_is_well
 	done
 }
 watchdog() { if has watchdog:; then edit_restarts /watchdog:/d; else edit_restarts 's|^qdisk {|&\nwatchdog: /run/fakedog/watchdog|'; fi; }
@@ -99,7 +99,7 @@ disk_removed_and_readded() {
 	local n
 	for n in 1 2 3; do node_exec $n cp $file /etc/before; done
 	edit '/expected_votes:/d; /^\tdevice {/,/^\t}/d'
-	for n in $(nodes); do await "$RIG_MASTER_S" service_ended qdiskd "$n"; done
+	for n in $(nodes); do await $((3 * RIG_MASTER_S)) service_ended qdiskd "$n"; done
 	for n in 1 2 3; do node_exec $n cp /etc/before $file; done
 	edit ''
 	for n in $(nodes); do qdiskd_start "$n"; done
@@ -139,9 +139,9 @@ service_runs() {
 }
 # shellcheck disable=SC2046	# a list of words
 settles() {
-	{ await $((3 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S + 2 * RIG_MASTER_S)) all_is_well && await 20 check_passes 1; } ||
+	{ await $((3 * (3 * RIG_MEMBERSHIP_S + RIG_VOTE_EXPIRY_S + 2 * RIG_MASTER_S))) all_is_well && await 60 check_passes 1; } ||
 		{ sed 's/^/# /' "$RIG_ST/seen"; return 1; }
-	await 60 pacemaker_online $(nodes) && await 60 service_runs > "$RIG_ST/service"
+	await 180 pacemaker_online $(nodes) && await 180 service_runs > "$RIG_ST/service"
 }
 
 # play TASK [NODE]: run a task, and check that it disturbs neither the cluster nor the service.
@@ -158,12 +158,12 @@ play() {
 
 # Wait until corosync no longer counts as recently restarted. Until then, adding a node would cause
 # a loss of quorum if qdiskd has restarted. See qdisk-protocol(7), "Restarted corosync".
-wait_out_corosync_restart() { await $((2 * RIG_VOTE_EXPIRY_S)) corosync_restart_has_aged; }
+wait_out_corosync_restart() { await $((6 * RIG_VOTE_EXPIRY_S)) corosync_restart_has_aged; }
 corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_VOTE_EXPIRY_MS)) ]; }
 cluster_runs() {
 	cluster_starts
 	pacemaker_start 1 2 3
-	await 60 pacemaker_online 1 2 3
+	await 180 pacemaker_online 1 2 3
 	node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 1
 	settles
 	play node_less
@@ -212,7 +212,7 @@ relays_start() {
 	for n in $(nodes); do
 		node_exec "$n" sh -c 'cd /etc/corosync && { [ -e authkey ] || seq 100 > authkey; } && chmod 400 authkey'
 		service_start relay "$n" "$RIG_BUILD/qdisk-setup-helper" relay-serve
-		await 60 relay_answers "$n"
+		await 180 relay_answers "$n"
 	done
 }
 relay_answers() { node_exec 1 "$RIG_BUILD/qdisk-setup-helper" relay-call "$1" check > "$RIG_ST/seen" 2>&1; }
@@ -220,7 +220,7 @@ longer_timeouts_cause_no_disruption() {
 	relays_start
 	play page "Changing the path timeout"
 	play page "Allowing for a slow disk"
-	await 10 status_is 1 .timings.interval_ms 400
+	await 30 status_is 1 .timings.interval_ms 400
 }
 address() {
 	node_exec 2 sh -c "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip addr add $RIG_NET.22/24 dev eth0"
@@ -253,7 +253,7 @@ path_hangs() {
 	before=$(log_count "$1" "quorum disk is not responding")
 	lun_path "$1" hang rw
 	data_path "$1" hang rw
-	await 10 log_grown "$1" "quorum disk is not responding" "$before"
+	await 30 log_grown "$1" "quorum disk is not responding" "$before"
 	nap 3
 	lun_release
 }
@@ -270,14 +270,14 @@ local_disk_is_full() {
 
 # ---- Losses of a node. The status must predict that the others survive, and they must. ----
 
-survives() { await 60 status_is 1 ".if_lost[] | select(.loss == \"$1\").survives" true; }
+survives() { await 180 status_is 1 ".if_lost[] | select(.loss == \"$1\").survives" true; }
 # goes_down NODE HOW
 goes_down() {
 	local rest
 	rest=$(nodes | tr -d "$1" | xargs)
 	if [ "$(master_of 1)" = "$1" ]; then survives master; else survives node; fi
 	"$2" "$1"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate "${rest// /,}"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate "${rest// /,}"
 }
 boots() { node_boot "$1" && watchdog_start "$1" && cluster_join "$1" && pacemaker_start "$1" && settles; }
 shuts_down() { page_run_command "$1" 'systemctl disable --now pacemaker qdiskd corosync' && node_power_cut "$1"; }

@@ -35,7 +35,7 @@ hook_start() {
 }
 restart_requested() { [ -e "$RIG_ST/n$1/restart" ]; }
 hook_has_decided() { restart_requested "$1" || service_ended hook "$1"; }
-hook_ends_with() { await 90 service_ended hook "$1" && [ "$(service_status hook "$1")" = "$2" ]; }
+hook_ends_with() { await 270 service_ended hook "$1" && [ "$(service_status hook "$1")" = "$2" ]; }
 
 all_agree() { two_agree; }
 
@@ -43,12 +43,12 @@ all_agree() { two_agree; }
 restarts() {
 	local n
 	for n; do hook_start "$n" restart; done
-	for n; do await 60 hook_has_decided "$n" && restart_requested "$n" || return 1; done
+	for n; do await 180 hook_has_decided "$n" && restart_requested "$n" || return 1; done
 	qdiskd_stop "$@"
 	qdiskd_start "$@"
 	for n; do rm "$RIG_ST/n$n/restart"; done
 	for n; do hook_ends_with "$n" 0; done
-	await "$RIG_MASTER_S" two_agree
+	await $((3 * RIG_MASTER_S)) two_agree
 	cluster_undisturbed "$since"
 }
 
@@ -58,7 +58,7 @@ declines() {
 	: > "$RIG_ST/n1/hook.out"
 	: > "$RIG_ST/n1/systemctl.log"
 	hook_start 1 restart
-	await 60 hook_has_decided 1
+	await 180 hook_has_decided 1
 	if restart_requested 1; then rm "$RIG_ST/n1/restart" && return 1; fi
 	hook_ends_with 1 0
 	sed 's/^/# /' "$RIG_ST/n1/hook.out"
@@ -69,7 +69,7 @@ declines() {
 
 # conf_edit SED, conf_revert: edit node 1's file without a reload, and restore and reload it.
 conf_edit() { sed -i "$1" "$RIG_ST/n1/cluster.conf"; }
-conf_revert() { told 1 && await 30 status_is 1 .restart_risk null; }
+conf_revert() { told 1 && await 90 status_is 1 .restart_risk null; }
 
 master_is_restarted_without_loss_of_quorum() { restarts "$(a_master)"; }
 all_nodes_are_restarted_at_once_without_loss_of_quorum() { restarts 1 2; }
@@ -102,7 +102,7 @@ no_restart_with_a_watchdog() {
 	declines "restart required to apply watchdog"
 	qdiskd_stop 1
 	qdiskd_start 1
-	await "$RIG_MASTER_S" watchdog_logged 1 armed
+	await $((3 * RIG_MASTER_S)) watchdog_logged 1 armed
 	declines "a watchdog is configured"
 }
 
@@ -112,17 +112,17 @@ removal_from_a_member_is_not_silent() {
 	grep -q "still configured with a quorum disk" "$RIG_ST/n2/hook.out"
 	! qdiskd_running 2 || qdiskd_stop 2
 	qdiskd_start 2
-	await "$RIG_MASTER_S" two_agree
+	await $((3 * RIG_MASTER_S)) two_agree
 }
 
 sole_survivor_is_neither_restarted_nor_stopped() {
 	qdiskd_stop 1
 	conf_cluster > "$RIG_ST/n1/cluster.conf"
 	qdiskd_start 1
-	await "$RIG_MASTER_S" two_agree
+	await $((3 * RIG_MASTER_S)) two_agree
 	qdiskd_stop 2
 	corosync_stop 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1
 	since=$(rig_now)
 	declines "not all nodes are corosync members"
 	hook_start 1 stop

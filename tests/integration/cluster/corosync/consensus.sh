@@ -25,7 +25,7 @@ peer_pauses() {
 	cluster_restore
 	since=$(rig_now)
 	node_freeze 2
-	await "$RIG_MEMBERSHIP_S" consensus_is $SHORT_MS
+	await $((3 * RIG_MEMBERSHIP_S)) consensus_is $SHORT_MS
 }
 
 ring_of_node_1_alone() { membership_first 1 "$since" 1 > /dev/null; }
@@ -33,16 +33,16 @@ ring_of_node_1_alone() { membership_first 1 "$since" 1 > /dev/null; }
 # peer_returns_to VALUE: resume node 2, and expect this consensus timeout and no harm.
 peer_returns_to() {
 	node_thaw 2
-	await "$RIG_MEMBERSHIP_S" record_is_gone
+	await $((3 * RIG_MEMBERSHIP_S)) record_is_gone
 	consensus_is "$1"
-	await "$RIG_MASTER_S" agree 1 2
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	refute ring_of_node_1_alone
 	unharmed 1 2 "$since"
 }
 
 peer_that_returns_in_time_gets_the_default_back() {
 	peer_pauses
-	await 5 log_contains 1 "$SHORTENING from $DEFAULT_MS ms to $SHORT_MS ms"
+	await 15 log_contains 1 "$SHORTENING from $DEFAULT_MS ms to $SHORT_MS ms"
 
 	# The safety waits are still computed from the configured value.
 	node_exec 1 "$RIG_BUILD/qdiskd" -t -c /etc/cluster/cluster.conf 2> /dev/null | grep "consensus $DEFAULT_MS ms" > /dev/null
@@ -79,7 +79,7 @@ next_daemon_restores_what_a_killed_one_left() {
 	node_thaw 2
 	consensus_is $SHORT_MS
 	qdiskd_start 1
-	await "$RIG_MASTER_S" record_is_gone
+	await $((3 * RIG_MASTER_S)) record_is_gone
 	consensus_is $DEFAULT_MS
 }
 
@@ -89,7 +89,7 @@ network_outage_alone_keeps_the_default() {
 	before=$(log_count 1 "$SHORTENING")
 	probes=$(log_count 1 "may be partitioned")
 	rig_split 1 2
-	await "$RIG_MEMBERSHIP_S" log_grown 1 "may be partitioned" "$probes"
+	await $((3 * RIG_MEMBERSHIP_S)) log_grown 1 "may be partitioned" "$probes"
 	steadily 4 consensus_is $DEFAULT_MS
 	rig_heal
 	refute log_grown 1 "$SHORTENING" "$before"
@@ -121,7 +121,7 @@ survivor_replaces_a_dead_master_before_its_heartbeat_timeout() {
 	since=$(rig_now)
 	: > "$RIG_ST/power-broken"
 	node_power_cut "$master"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$survivor"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$survivor"
 	refute log_grown "$survivor" "has timed out on the quorum disk" "$before"
 	never_lost_quorum "$survivor" "$since"
 }

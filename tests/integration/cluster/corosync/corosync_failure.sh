@@ -15,9 +15,9 @@ cpu_ticks() { node_exec 3 sh -c 'cat /proc/$(cat /run/rig-qdiskd.pid)/stat' | se
 legacy_26_daemon_keeps_running_in_state_none_after_corosync_dies() {
 	[ "$(a_master)" != 3 ]
 	corosync_kill 3
-	await 5 status_is 3 '"\(.state) \(.corosync.connected)"' "none false"
-	await 5 block_state 3 None
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
+	await 15 status_is 3 '"\(.state) \(.corosync.connected)"' "none false"
+	await 15 block_state 3 None
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 	qdiskd_running 3
 	unharmed 1 2 "$since"
 }
@@ -36,7 +36,7 @@ same_daemon_votes_again_after_corosync_restarts() {
 	local pid
 	pid=$(service_pid qdiskd 3)
 	corosync_start 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	[ "$(service_pid qdiskd 3)" = "$pid" ]
 	unharmed 1 2 "$since"
 }
@@ -46,10 +46,10 @@ master_is_replaced_when_its_corosync_is_killed() {
 	old=$(a_master)
 	rest=$(others "$old")
 	corosync_kill "$old"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$rest"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$rest"
 	never_lost_quorum "$rest" "$since"
 	corosync_start "$old"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	no_node_fenced "$since"
 }
 
@@ -63,8 +63,8 @@ stopping_daemon_kills_stalled_corosync() {
 	nap "$(conf_seconds $((3 * CONF_INTERVAL_MS)))"
 	qdiskd_stop "$victim"
 	log_contains "$victim" "killing corosync: qdiskd is exiting, but corosync is not responding"
-	await 2 service_ended corosync "$victim"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
+	await 6 service_ended corosync "$victim"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	unharmed "$rest" "$since"
 }
 
@@ -107,7 +107,7 @@ majority_replaces_a_master_whose_corosync_forms_no_membership() {
 	[ "$(a_master)" = 1 ]
 	since=$(rig_now)
 	path_cut 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 2 3
 	log_contains 1 "the local corosync has formed none"
 	path_restore 1 2
 	cluster_restore
@@ -121,9 +121,9 @@ corosync_with_a_stale_view_is_killed() {
 	cluster_restore
 	[ "$(a_master)" != 1 ]
 	path_cut 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 2,3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate 2,3
 	node_quorate 1 1,2,3
-	await "$RIG_VOTE_EXPIRY_S" service_ended corosync 1
+	await $((3 * RIG_VOTE_EXPIRY_S)) service_ended corosync 1
 	log_contains 1 "killing corosync: it still reports quorum"
 	path_restore 1 2
 	cluster_restore

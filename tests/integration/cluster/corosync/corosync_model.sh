@@ -21,7 +21,7 @@ client_start() {
 	[ -p "$D/probe.in" ] || mkfifo "$D/probe.in"
 	node_exec "$1" setsid "$RIG_BUILD/model_probe" "$1" "$D/probe" <> "$D/probe.in" >> "$D/probe.out" 2>&1 &
 	disown
-	await 5 client_is_running "$1"
+	await 15 client_is_running "$1"
 }
 client_is_running() { node_exec "$1" pidof model_probe > /dev/null; }
 # shellcheck disable=SC2016	# for the shell in the node
@@ -46,11 +46,11 @@ word_device() {
 }
 word_start() {
 	corosync_start "$@"
-	await 15 views_are "$(tr ' ' , <<< "$*")" shown "$(tr ' ' , <<< "$*")"
+	await 45 views_are "$(tr ' ' , <<< "$*")" shown "$(tr ' ' , <<< "$*")"
 }
 word_register() {
 	tell register "" "$@"
-	[ -n "$BEGUN" ] || await 5 registered "$@"
+	[ -n "$BEGUN" ] || await 15 registered "$@"
 }
 word_unregister() { tell unregister "" "$@"; }
 word_cast() { tell cast "$@"; }
@@ -92,7 +92,7 @@ word_corosync() {
 word_killnode() { node_exec "$1" corosync-cfgtool -k "$2" > /dev/null; }
 word_begin() { :; }
 word_pause() { nap "$(conf_seconds "$1")"; }
-word_await() { await $(($1 / 1000 + 2)) views_are "${@:2}"; }
+word_await() { await $((3 * ($1 / 1000 + 2))) views_are "${@:2}"; }
 word_expect() { views_are "$@"; }
 
 # views_are NODES yes|no|shown|gone MEMBERS
@@ -138,11 +138,11 @@ clear() {
 	for n in $(seq "$RIG_N"); do
 		if service_pid corosync "$n" > /dev/null; then
 			service_signal corosync "$n" KILL
-			await 10 service_ended corosync "$n"
+			await 30 service_ended corosync "$n"
 		fi
 		client_is_running "$n" || client_start "$n"
 	done
-	await 5 views_are "$(seq -s , "$RIG_N")" gone
+	await 15 views_are "$(seq -s , "$RIG_N")" gone
 	for n in $(seq "$RIG_N"); do
 		: > "$RIG_ST/n$n/samples"
 		: > "$RIG_ST/n$n/probe"

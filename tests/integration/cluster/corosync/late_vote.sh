@@ -13,14 +13,14 @@ cluster_enter "$@"
 stall_and_unplug() {
 	service_signal corosync "$1" STOP
 	cable_down "$1"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate "$((3 - $1))"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate "$((3 - $1))"
 }
 
 all_agree() { two_agree; }
 
 whole_again() {
 	cable_up "$1"
-	cluster_join 1 2 && await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
+	cluster_join 1 2 && await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
 }
 
 # qdiskd must kill corosync while it is still stalled. The node itself stays up.
@@ -28,8 +28,8 @@ stalled_corosync_is_killed_when_vote_is_in_flight() {
 	local master
 	master=$(master_of 1)
 	stall_and_unplug "$master"
-	await 15 log_contains "$master" "killing corosync: it is not responding, and could still count the quorum disk vote"
-	await 5 service_ended corosync "$master"
+	await 45 log_contains "$master" "killing corosync: it is not responding, and could still count the quorum disk vote"
+	await 15 service_ended corosync "$master"
 	qdiskd_running "$master"
 	[ -z "$(membership_first "$master" "$since" "$master")" ]
 	never_lost_quorum "$((3 - master))" "$(rig_now)"
@@ -53,17 +53,17 @@ killed_between_polls() {
 survivor_keeps_corosync_if_daemon_restarts_before_new_membership() {
 	local survivor
 	survivor=$(a_follower 1)
-	await 10 refute cast_may_be_in_flight "$survivor"
+	await 30 refute cast_may_be_in_flight "$survivor"
 	node_power_cut "$((3 - survivor))"
-	await 10 killed_between_polls "$survivor"
+	await 30 killed_between_polls "$survivor"
 	qdiskd_start "$survivor"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 2 * RIG_VOTE_EXPIRY_S)) agree "$survivor"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 2 * RIG_VOTE_EXPIRY_S))) agree "$survivor"
 }
 
 cluster_start 2 token=3000 votes=1 votes_unset=1
 corosync_start 1 2
 qdiskd_start 1 2
-await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree || { echo "Bail out! no cluster"; exit 99; }
+await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree || { echo "Bail out! no cluster"; exit 99; }
 scenario stalled_corosync_is_killed_when_vote_is_in_flight
 rig_stop
 

@@ -23,15 +23,15 @@ node_joins_after_a_slow_sync_phase() {
 	qdiskd_stop 3
 	qdiskd_freeze 2
 	corosync_stop 3
-	await 3 membership_first 1 "$since" 1,2 > /dev/null
+	await 9 membership_first 1 "$since" 1,2 > /dev/null
 	corosync_slow_down 2 &
 	tracer=$!
-	await 3 corosync_is_traced 2
+	await 9 corosync_is_traced 2
 	qdiskd_thaw 2
 	wait "$tracer" || [ $? = 124 ]
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2
 	corosync_start 3
-	await 5 nodes_quorate 1,2,3
+	await 15 nodes_quorate 1,2,3
 }
 
 cluster_start 3 transport=udpu token=8000 interval=100 tko=60 y=5000

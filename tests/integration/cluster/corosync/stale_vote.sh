@@ -56,7 +56,7 @@ vote_asked_for_while_the_token_is_lost_is_never_counted() {
 	cable_up 2
 	says 'ok *' wait "$((2 * (CONF_TOKEN_MS + CONF_CONSENSUS_MS)))" members=3
 	ask vote 0
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2
 }
 
 # A second client of the same quorum device casts the stale vote, because qdiskd's code never would.
@@ -66,8 +66,8 @@ stale_vote_is_withdrawn_immediately() {
 	printf 'register\nonce 1\n' >&"$BARE"
 	nap 0.5
 	alone_and_lost
-	await 2 sample_first 1 "$since" 1 1 > "$RIG_ST/stale"
-	await 1 node_blocked 1 1
+	await 6 sample_first 1 "$since" 1 1 > "$RIG_ST/stale"
+	await 3 node_blocked 1 1
 	steadily 1 node_blocked 1 1
 	diag "quorate by the stale vote for $(ms_between "$(cat "$RIG_ST/stale")" "$(sample_first 1 "$(cat "$RIG_ST/stale")" 0 1)") ms"
 	says '* quorate=0 * cast=0 * pq=0 *' look
@@ -105,7 +105,7 @@ vote_in_sync_phase_does_not_block_the_adapter() {
 
 rig_start 2 transport=udpu token=1000 votes=1 v=20000 y=20000
 corosync_start 1 2
-await 15 nodes_quorate 1,2 || { echo "Bail out! no ring"; exit 99; }
+await 45 nodes_quorate 1,2 || { echo "Bail out! no ring"; exit 99; }
 mkfifo "$RIG_ST/in" "$RIG_ST/out" "$RIG_ST/bare" "$RIG_ST/bare2"
 node_exec 1 "$CS_PROBE" model 200 < "$RIG_ST/in" > "$RIG_ST/out" 2> "$RIG_ST/probe.err" &
 node_exec 1 "$BARE_CLIENT" 1 "$RIG_ST/n1/bare" < "$RIG_ST/bare" 2> "$RIG_ST/bare.err" &

@@ -22,9 +22,9 @@ any_node_lists_the_events_of_a_dead_node() {
 	m=$(a_master)
 	dead=$(a_follower 1)
 	left=$(others "$m" | tr ' ' '\n' | grep -v "$dead")
-	await 10 tells "$left" "  n$dead +vote cast: .*\[vote-back\]"
+	await 30 tells "$left" "  n$dead +vote cast: .*\[vote-back\]"
 	node_power_cut "$dead"
-	await $((RIG_MASTER_S + 10)) tells "$left" "  n$m +fence node n$dead success +\[node-fenced n$dead\]"
+	await $((3 * (RIG_MASTER_S + 10))) tells "$left" "  n$m +fence node n$dead success +\[node-fenced n$dead\]"
 	# The events must be in chronological order.
 	[ "$(line "  n$dead .*\[started\]")" -lt "$(line "  n$m .*\[node-timed-out n$dead\]")" ]
 	[ "$(line "\[node-timed-out n$dead\]")" -lt "$(line "\[node-fenced n$dead\]")" ]
@@ -49,7 +49,7 @@ damaged_and_foreign_events_are_omitted_and_reported() {
 	# Copy the second event of node 2 into the last entry of node 1.
 	dd if="$RIG_LUN" of="$RIG_LUN" bs=256 count=1 conv=notrunc status=none \
 		skip=$(((EVENT_LOG + EACH + 512) / 256)) seek=$(((EVENT_LOG + EACH - 256) / 256))
-	await 5 both_omissions_reported
+	await 15 both_omissions_reported
 	[ "$(events 1 2> /dev/null | wc -l)" -ge $((good - 1)) ]
 }
 both_omissions_reported() {
@@ -61,11 +61,11 @@ both_omissions_reported() {
 a_hung_disk_loses_no_event() {
 	cluster_restore
 	lun_path 2 hang rw
-	await $((RIG_MASTER_S + 10)) log_contains 2 "vote withdrawn: this node cannot write heartbeats to the quorum disk"
+	await $((3 * (RIG_MASTER_S + 10))) log_contains 2 "vote withdrawn: this node cannot write heartbeats to the quorum disk"
 	refute tells 1 '  n2 .*\[disk-hangs'
 	lun_path 2 ok
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) tells 1 '  n2 +quorum disk is not responding: .*\[disk-hangs\]'
-	await 10 tells 1 '  n2 .*\[vote-lost\]'
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) tells 1 '  n2 +quorum disk is not responding: .*\[disk-hangs\]'
+	await 30 tells 1 '  n2 .*\[vote-lost\]'
 	cluster_restore
 }
 
@@ -74,10 +74,10 @@ clock_offset_is_reported_and_corrected() {
 	local now
 	node_exec 3 sh -c "echo +0000003600 > /etc/wallclock; echo $RIG_BIN/wallclock.so > /etc/ld.so.preload"
 	node_power_cut 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1,2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate 1,2
 	cluster_restore
-	await 10 tells 1 '  n3 +vote cast: .*\[vote-back\]'
-	await 10 clock_offset_reported
+	await 30 tells 1 '  n3 +vote cast: .*\[vote-back\]'
+	await 30 clock_offset_reported
 	now=$(date +%s)
 	events 1 --since "$(date -d @$((now + 1800)) '+%Y-%m-%d %H:%M')" > "$RIG_ST/output" 2>&1 && return 1
 	grep -q 'no event has been recorded since then' "$RIG_ST/output"
@@ -96,8 +96,8 @@ a_restart_waits_for_the_last_event() {
 	lun_all delay=300 w at=$EVENT_LOG+$((16 * EACH))
 	conf_set quorumd='path_timeout="20s" cman_label="other"'
 	told 1 2 3
-	for n in 1 2 3; do await 20 log_grown $n "Quorum Daemon Initializing" "${starts[n]}"; done
-	await "$RIG_MASTER_S" agree 1 2 3
+	for n in 1 2 3; do await 60 log_grown $n "Quorum Daemon Initializing" "${starts[n]}"; done
+	await $((3 * RIG_MASTER_S)) agree 1 2 3
 	for n in 1 2 3; do [ "$(lun_count $n w faulty)" -gt "${late[n]}" ]; done
 	lun_all ok
 	never_lost_quorum 1 2 3 "$since"

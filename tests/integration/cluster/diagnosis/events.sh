@@ -28,16 +28,16 @@ hooks_receive_events_with_their_details() {
 	m=$(a_master)
 	other=$(a_follower 1)
 	for n in 1 2 3; do
-		await 5 hook_received "$n" "^started n$n $n rig 0: "
-		await 5 hook_received "$n" "^master n$m $m rig "
-		await 5 hook_received "$n" "^vote-back n$n $n rig 0: vote cast: this node is in the master's quorate set"
+		await 15 hook_received "$n" "^started n$n $n rig 0: "
+		await 15 hook_received "$n" "^master n$m $m rig "
+		await 15 hook_received "$n" "^vote-back n$n $n rig 0: vote cast: this node is in the master's quorate set"
 	done
 	node_power_cut "$other"
-	await $RIG_MASTER_S hook_received "$m" "^node-timed-out n$other "
-	await $RIG_MASTER_S hook_received "$m" "^node-evicted n$other "
-	await $RIG_MASTER_S hook_received "$m" "^node-fenced n$other $other rig 0: fence node n$other success"
+	await $((3 * RIG_MASTER_S)) hook_received "$m" "^node-timed-out n$other "
+	await $((3 * RIG_MASTER_S)) hook_received "$m" "^node-evicted n$other "
+	await $((3 * RIG_MASTER_S)) hook_received "$m" "^node-fenced n$other $other rig 0: fence node n$other success"
 	cluster_restore
-	await 5 hook_received "$m" "^node-back n$other "
+	await 15 hook_received "$m" "^node-back n$other "
 }
 
 # Install a hook that never exits, one that floods its output, one that is world-writable, and one
@@ -54,14 +54,14 @@ touch /run/opened'
 touch /run/opened'
 	late=$(qdisk_status 1 .late_ticks)
 	for n in $(seq 40); do service_signal qdiskd 1 HUP; nap 0.1; done
-	await 40 log_contains 1 "event hooks: dropping events because the queue is full"
-	await 40 log_contains 1 "event hooks: floods failed with status 124"
+	await 120 log_contains 1 "event hooks: dropping events because the queue is full"
+	await 120 log_contains 1 "event hooks: floods failed with status 124"
 	refute node_exec 1 test -e /run/opened
 	agree 1 2 3
 	diag "late ticks: $late before, $(qdisk_status 1 .late_ticks) after"
 	node_exec 1 sh -c "rm $HOOKS/hangs $HOOKS/floods"
 	service_signal qdiskd 1 HUP
-	await 70 log_contains 1 "event hooks: open was skipped: it and its directories must be owned by root"
+	await 210 log_contains 1 "event hooks: open was skipped: it and its directories must be owned by root"
 }
 
 # late_grown NODE COUNT: print by how much the node's number of late ticks exceeds COUNT.

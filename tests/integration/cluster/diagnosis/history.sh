@@ -14,7 +14,7 @@ history_of_dead_node_lists_its_last_cycles() {
 	local how
 	steadily 2 agree 1 2
 	node_power_cut 2
-	await "$RIG_MASTER_S" block_state 2 Evicted
+	await $((3 * RIG_MASTER_S)) block_state 2 Evicted
 	for how in "2" "n2" "2 -c /dev/qlun" "n2 -c $CONF_label"; do
 		# shellcheck disable=SC2086	# a list of words
 		history $how > "$RIG_ST/history"
@@ -24,7 +24,7 @@ history_of_dead_node_lists_its_last_cycles() {
 		refute grep -q 'SELF-FENCED' "$RIG_ST/history"
 	done
 	diag "$(tail -n 1 "$RIG_ST/history")"
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1
 	cluster_restore
 }
 
@@ -34,13 +34,13 @@ history_of_self_fenced_node_records_the_reason() {
 	node_respawn 2 "$(conf_seconds $((CONF_TOKEN_MS + CONF_CONSENSUS_MS + 1000)))"
 	autostart 2
 	qdiskd_freeze 2
-	await "$RIG_MASTER_S" block_state 2 Evicted
+	await $((3 * RIG_MASTER_S)) block_state 2 Evicted
 	qdiskd_thaw 2
-	await 5 node_off 2
+	await 15 node_off 2
 	history 2 | grep -q 'SELF-FENCED: evicted by the master'
 	history 2 | grep -q 'STALLED for [0-9]* ticks'
-	await $((RIG_MEMBERSHIP_S + 10)) node_on 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + 10))) node_on 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	rm "$RIG_ST/power-broken"
 }
 

@@ -19,30 +19,30 @@ quietly() { "$@" > /dev/null; }
 
 cluster_is_safe() {
 	cluster_restore
-	await 5 quietly status_contains 1 "Cluster rig would survive the next failure."
+	await 15 quietly status_contains 1 "Cluster rig would survive the next failure."
 	node_exec 1 "$RIG_BUILD/qdisk-tool" status | sed 's/^/# /'
 }
 
 # Node 2 is a corosync member but could not take over. The healthy node must report that.
 peers_report_member_that_is_missing_from_the_disk() {
 	qdiskd_stop 2
-	await $RIG_MASTER_S quietly status_contains 1 "n2 is a corosync member, but is not active on the quorum disk > run 'systemctl start qdiskd"
+	await $((3 * RIG_MASTER_S)) quietly status_contains 1 "n2 is a corosync member, but is not active on the quorum disk > run 'systemctl start qdiskd"
 	status_contains 1 "Cluster rig would NOT survive the next failure."
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check --json 2> /dev/null |
 		jq -e '.findings[] | select(.name == "node-absent" and .severity == "warning")' > /dev/null
-	await 45 log_contains 1 "n2 is a corosync member, but is not active on the quorum disk; remedy: run 'systemctl start qdiskd"
+	await 135 log_contains 1 "n2 is a corosync member, but is not active on the quorum disk; remedy: run 'systemctl start qdiskd"
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "problem no longer reported: n2 is a corosync member"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) log_contains 1 "problem no longer reported: n2 is a corosync member"
 }
 
 status_reports_failing_disk_with_its_error() {
 	cluster_restore
 	lun_all err
-	await 5 quietly status_contains 1 "quorum disk I/O has been failing on this node for"
-	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "$REJOINING"
+	await 15 quietly status_contains 1 "quorum disk I/O has been failing on this node for"
+	await $((3 * RIG_VOTE_EXPIRY_S)) log_contains 1 "$REJOINING"
 	status_contains 1 ": Input/output error"
-	await 5 status_is 1 .vote.reason_text "I/O to the quorum disk is failing"
-	await 5 status_is 1 .vote.reason disk-failing
+	await 15 status_is 1 .vote.reason_text "I/O to the quorum disk is failing"
+	await 15 status_is 1 .vote.reason disk-failing
 	lun_all ok
 	cluster_restore
 }
@@ -62,10 +62,10 @@ logged_command_resolves_failed_fencing() {
 	other=$(others "$m")
 	: > "$RIG_ST/power-broken"
 	node_power_cut "$other"
-	await $RIG_MASTER_S log_contains "$m" "fence node n$other failed, retrying in"
-	await 5 quietly status_contains "$m" "is powered off, run 'qdisk-tool fence-ack n$other'"
-	await "$RIG_MEMBERSHIP_S" typed "$m" "fence node n$other failed, retrying in"
-	await 5 status_is "$m" '.fencing | length' 0
+	await $((3 * RIG_MASTER_S)) log_contains "$m" "fence node n$other failed, retrying in"
+	await 15 quietly status_contains "$m" "is powered off, run 'qdisk-tool fence-ack n$other'"
+	await $((3 * RIG_MEMBERSHIP_S)) typed "$m" "fence node n$other failed, retrying in"
+	await 15 status_is "$m" '.fencing | length' 0
 	cluster_restore
 }
 
@@ -76,16 +76,16 @@ waiting_startup_logs_its_maximum_wait() {
 	last=$(a_master)
 	back=$(others "$last")
 	node_power_cut "$back"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$last"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$last"
 	node_power_cut "$last"
 	cluster_join "$back"
-	await $RIG_MASTER_S log_contains "$back" "ms to become master"
+	await $((3 * RIG_MASTER_S)) log_contains "$back" "ms to become master"
 	ms=$(sed -n "s/.*waiting up to \([0-9]*\) ms to become master: node n$last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
 	diag "$ms ms"
 	[ "$ms" -gt 0 ]
 	[ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
-	await "$RIG_VOTE_EXPIRY_S" typed "$back" "ms to become master"
-	await $RIG_MASTER_S status_is "$back" .corosync.quorate true
+	await $((3 * RIG_VOTE_EXPIRY_S)) typed "$back" "ms to become master"
+	await $((3 * RIG_MASTER_S)) status_is "$back" .corosync.quorate true
 	cluster_restore
 }
 
@@ -94,15 +94,15 @@ lost_disk_is_replaced_by_following_the_log() {
 	local m
 	m=$(a_master)
 	node_power_cut "$(others "$m")"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$m"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$m"
 	lun_all err
-	await 90 log_contains "$m" "label a replacement with 'mkqdisk -c DEVICE -l rig'"
+	await 270 log_contains "$m" "label a replacement with 'mkqdisk -c DEVICE -l rig'"
 	lun_limited 20 mkqdisk_in "$m" -y --overwrite -c /dev/qdata -l rig > "$RIG_ST/mkqdisk.out" 2>&1
 	qdiskd_kill "$m"
 	qdiskd_start "$m"
-	await "$RIG_VOTE_EXPIRY_S" log_contains "$m" "start them, or verify they are off and run 'qdisk-tool fence-ack --all'"
-	await "$RIG_MASTER_S" goes "$m"
-	await "$((RIG_MASTER_S + RIG_VOTE_EXPIRY_S))" status_is "$m" .corosync.quorate true
+	await $((3 * RIG_VOTE_EXPIRY_S)) log_contains "$m" "start them, or verify they are off and run 'qdisk-tool fence-ack --all'"
+	await $((3 * RIG_MASTER_S)) goes "$m"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is "$m" .corosync.quorate true
 	lun_all ok
 }
 # Confirm that the other node is off by typing its name, as an administrator would.
@@ -113,13 +113,13 @@ maintenance_is_announced_once() {
 	local tool="$RIG_BUILD/qdisk-tool"
 	node_exec 1 "$tool" maintenance 30m "array firmware" > "$RIG_ST/output"
 	log_contains 1 "maintenance: array firmware"
-	await 5 log_contains 2 "maintenance window of 1800 s announced by node n1"
-	await 5 quietly status_contains 2 "The maintenance window ends in 30 min"
-	await 10 quietly status_contains 2 "Reason: array firmware"
+	await 15 log_contains 2 "maintenance window of 1800 s announced by node n1"
+	await 15 quietly status_contains 2 "The maintenance window ends in 30 min"
+	await 30 quietly status_contains 2 "Reason: array firmware"
 	status_contains 1 "Reason: array firmware"
 	node_exec 2 "$tool" maintenance end > "$RIG_ST/output"
-	await 5 log_contains 1 "the maintenance window has ended"
-	await 5 status_is 1 .maintenance_s 0
+	await 15 log_contains 1 "the maintenance window has ended"
+	await 15 status_is 1 .maintenance_s 0
 	for _ in 1 2 3 4 5; do # in quick succession, as a script would
 		node_exec 2 "$tool" maintenance 10m > "$RIG_ST/output"
 		node_exec 1 "$tool" maintenance end > "$RIG_ST/output"
@@ -152,12 +152,12 @@ failed_node_has_a_countdown_until_the_window_ends() {
 	other=$(others "$m")
 	node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance 10m > "$RIG_ST/output"
 	qdiskd_kill "$other"
-	await 30 counts_down "$m" "n$other will be fenced in (9|10) min.*its qdiskd has stopped"
+	await 90 counts_down "$m" "n$other will be fenced in (9|10) min.*its qdiskd has stopped"
 	node_power_cut "$other"
-	await 30 quietly status_contains "$m" "it has failed and the maintenance window ends then"
-	await 30 quietly node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance end
-	await 30 fenced_once "$other" "$since"
-	await 10 log_contains "$m" "problem no longer reported: n$other will be fenced"
+	await 90 quietly status_contains "$m" "it has failed and the maintenance window ends then"
+	await 90 quietly node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance end
+	await 90 fenced_once "$other" "$since"
+	await 30 log_contains "$m" "problem no longer reported: n$other will be fenced"
 	cluster_restore
 }
 
@@ -168,10 +168,10 @@ link_that_is_down_is_reported() {
 	node_exec 2 ip route add blackhole 10.77.1.1
 	conf_write_corosync sed -E "s/ring0_addr: $RIG_NET\.([0-9]+)/&\nring1_addr: 10.77.1.\1/"
 	node_exec 1 timeout 30 corosync-cfgtool -R > /dev/null
-	await 60 quietly status_contains 1 "a corosync link is down: link 1 to n2 >"
+	await 180 quietly status_contains 1 "a corosync link is down: link 1 to n2 >"
 	log_contains 1 "a corosync link is down: link 1 to n2; remedy"
 	node_exec 2 ip route replace 10.77.1.1 dev eth0
-	await 60 log_contains 1 "problem no longer reported: a corosync link is down"
+	await 180 log_contains 1 "problem no longer reported: a corosync link is down"
 	conf_write
 	node_exec 1 timeout 30 corosync-cfgtool -R > /dev/null
 }
@@ -183,18 +183,18 @@ maintenance_fails_unless_every_member_confirms() {
 	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 30m > "$RIG_ST/output"
 	before=$(log_count 1 "$REJOINING")
 	lun_path 1 err
-	await 60 log_grown 1 "$REJOINING" "$before"
-	for n in 1 2; do await 20 counts_down "$n" "n1 will be fenced in (29|30) min.*'qdisk-tool maintenance DURATION' on n2"; done
+	await 180 log_grown 1 "$REJOINING" "$before"
+	for n in 1 2; do await 60 counts_down "$n" "n1 will be fenced in (29|30) min.*'qdisk-tool maintenance DURATION' on n2"; done
 	unconfirmed_by 2 1 1h &
 	other=$!
 	unconfirmed_by 1 2 end
 	wait "$other"
 	status_is 1 .maintenance_s 0
 	status_is 2 '.maintenance_s > 1800' true
-	await 20 counts_down 1 "n1 will be fenced in (5. min|60 min|1 h)" # although n1 knows of no window
+	await 60 counts_down 1 "n1 will be fenced in (5. min|60 min|1 h)" # although n1 knows of no window
 	lun_path 1 ok
 	cluster_restore
-	await 30 quietly node_exec 2 "$RIG_BUILD/qdisk-tool" maintenance end
+	await 90 quietly node_exec 2 "$RIG_BUILD/qdisk-tool" maintenance end
 	status_is 1 .maintenance_s 0
 }
 

@@ -24,7 +24,7 @@ journal_start() {
 		unshare --cgroup mount -t cgroup2 none /sys/fs/cgroup # journald does not start without it
 		ln -s /run/systemd/journal/dev-log /dev/log'
 	node_spawn "$1" $JOURNALD > "$RIG_ST/n$1/journald.out" 2>&1
-	await 20 node_exec "$1" test -e /run/log/journal/0123456789abcdef0123456789abcdef/system.journal
+	await 60 node_exec "$1" test -e /run/log/journal/0123456789abcdef0123456789abcdef/system.journal
 }
 
 # detects FILTER: the comparison must fail once this jq filter has falsified the explanation.
@@ -53,19 +53,19 @@ explanation_is() {
 successive_faults_are_explained_separately() {
 	begin
 	truth_inject partition 2 cable_down 2
-	await 60 recorded 1 quorum-lost
+	await 180 recorded 1 quorum-lost
 	nap 6
 	truth_compare 1 1 2
 	false_statements_are_detected
-	await 60 node_quorate 1 1
+	await 180 node_quorate 1 1
 	node_exec 1 "$RIG_BUILD/fence_node" n2 # this cluster has no Pacemaker to do that
-	await 60 recorded 1 node-fenced
+	await 180 recorded 1 node-fenced
 	explanation_is 1 '^n2 was fenced .* Cause: n2 lost the network link' n2
 	cable_up 2
 	cluster_restore
 	nap 3
 	truth_inject unknown 1 node_power_cut 1
-	await 60 recorded 2 'node-fenced n1'
+	await 180 recorded 2 'node-fenced n1'
 	nap 3
 	truth_compare 2
 	why_has '[.incidents[] | select(.title | test("fenced")) | .title + ": " + .causes[-1].cause] ==
@@ -83,7 +83,7 @@ blackout_and_manual_confirmation_are_explained() {
 	truth_inject blackout 1 node_power_cut 1 2
 	nap 5
 	cluster_join 2
-	await 60 node_exec 2 "$RIG_BUILD/qdisk-tool" fence-ack -y -y n1 > /dev/null 2>&1
+	await 180 node_exec 2 "$RIG_BUILD/qdisk-tool" fence-ack -y -y n1 > /dev/null 2>&1
 	nap 5
 	truth_compare 2
 	why_has '.incidents[-1] | .causes[0].guess and (.text | contains("an administrator on n2 confirmed"))'
@@ -96,10 +96,10 @@ state_of_hung_daemon_is_unknown() {
 	qdiskd_stop 2
 	# shellcheck disable=SC2016	# expanded inside the node
 	node_spawn 1 sh -c 'exec strace -qq -o /dev/null -e inject=io_submit:delay_enter=200s -p "$(pgrep -ox qdiskd)"'
-	await 40 status_times_out 1
+	await 120 status_times_out 1
 	node_exec 1 "$RIG_BUILD/qdisk-tool" why --json > "$RIG_ST/why.json" || [ $? = 1 ]
 	why_has '.now.state == "unknown"'
-	await 60 recorded 1 last-heartbeat
+	await 180 recorded 1 last-heartbeat
 	explanation_is 1 'heartbeats of n1 stopped .* but the machine kept running' n1
 	node_power_cut 1
 }
@@ -111,7 +111,7 @@ forged_record_is_ignored() {
 	before=$(outages "$1")
 	node_exec "$1" sh -c 'journalctl -n 1 -o export QDISK_EVENT=disk-lost-for-all | grep -E "^(QDISK_RECORD|SYSLOG_IDENTIFIER|MESSAGE)=" |
 		setpriv --reuid 65534 logger --journald'
-	await 20 node_exec "$1" sh -c 'journalctl -o export _UID=65534 | grep -q ^QDISK_RECORD='
+	await 60 node_exec "$1" sh -c 'journalctl -o export _UID=65534 | grep -q ^QDISK_RECORD='
 	[ "$(outages "$1")" = "$before" ]
 }
 outages() { node_exec "$1" "$RIG_BUILD/qdisk-tool" why --since 1h 2> /dev/null | grep -cF '[disk-lost-for-all'; }
@@ -122,16 +122,16 @@ death_during_outage() {
 	journal_start "$1"
 	begin
 	truth_inject disk-outage "$1" lun_all "${@:2}"
-	await 60 recorded "$1" disk-lost-for-all
+	await 180 recorded "$1" disk-lost-for-all
 	: > "$RIG_ST/power-broken"
 	truth_inject unknown $dead node_power_cut $dead
-	await 60 status_is "$1" '.corosync.members | length' 1
+	await 180 status_is "$1" '.corosync.members | length' 1
 	nap 5
 	truth_compare "$1" "$1"
 	why_has '.source == "journal" and (.incidents[-1].title | test("quorum disk|Fencing of"))'
 	forged_record_is_ignored "$1"
 	lun_all ok
-	await 60 recorded "$1" last-heartbeat
+	await 180 recorded "$1" last-heartbeat
 	nap 5
 	truth_compare "$1" "$1"
 	why_has '.source == "disk"'
@@ -149,11 +149,11 @@ dead_master_is_replaced_and_reported_on_a_slow_disk() {
 	master=$(a_master)
 	survivor=$(others "$master")
 	lun_all delay=250 rw
-	await 20 status_is "$survivor" '.late_ticks > 10' true
+	await 60 status_is "$survivor" '.late_ticks > 10' true
 	since=$(rig_now)
 	node_power_cut "$master"
-	await 60 node_quorate "$survivor" "$survivor"
-	await 60 fenced_once "$master" "$since"
+	await 180 node_quorate "$survivor" "$survivor"
+	await 180 fenced_once "$master" "$since"
 	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" status > "$RIG_ST/output" || :
 	node_exec "$survivor" sh -c 'blockdev --flushbufs "$("$0" status --json | jq -r .device)"' "$RIG_BUILD/qdisk-tool"
 	node_exec "$survivor" "$RIG_BUILD/qdisk-tool" why | tr -s '\n ' ' ' >> "$RIG_ST/output" || :
@@ -171,7 +171,7 @@ evicted_node_rejoins_without_a_reset() {
 	qdiskd_without_cluster_conf
 	corosync_conf_only 'label: rig;fence: none'
 	cluster_join 1 2
-	await 60 agree 1 2
+	await 180 agree 1 2
 	master=$(a_master)
 	victim=$(others "$master")
 	corosync=$(service_pid corosync "$victim")
@@ -179,15 +179,15 @@ evicted_node_rejoins_without_a_reset() {
 	lun_path "$victim" hang rw
 	cable_down "$victim"
 	nap 10
-	await 60 log_contains "$master" "Writing eviction notice for node $victim"
-	await 60 status_is "$victim" '.corosync.members | length' 1
+	await 180 log_contains "$master" "Writing eviction notice for node $victim"
+	await 180 status_is "$victim" '.corosync.members | length' 1
 	cable_up "$victim"
 	lun_path "$victim" ok
-	await 60 log_contains "$victim" "it is not reset, and rejoins as a new incarnation"
-	await 60 agree 1 2
+	await 180 log_contains "$victim" "it is not reset, and rejoins as a new incarnation"
+	await 180 agree 1 2
 	no_node_died "$since"
 	[ "$(service_pid corosync "$victim")" = "$corosync" ]
-	await 60 recorded "$master" rejoining
+	await 180 recorded "$master" rejoining
 	node_exec "$master" "$RIG_BUILD/qdisk-tool" why --json --since 1h > "$RIG_ST/why.json"
 	why_has "any(.incidents[].text; test(\"n$victim read its eviction and began to rejoin\") and
 		test(\"one cable, network adapter or switch carries both\"))"

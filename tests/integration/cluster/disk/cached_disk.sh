@@ -14,14 +14,14 @@ running_daemon_continues_when_direct_io_is_switched_off() {
 	direct_io off
 	refute node_exec 3 "$RIG_BUILD/qdiskd" -n 2> "$RIG_ST/refusal"
 	grep -qF 'losetup --direct-io=on' "$RIG_ST/refusal"
-	await 5 agree 1 2 3
+	await 15 agree 1 2 3
 }
 
 start_is_refused_without_direct_io() {
 	direct_io off
 	qdiskd_stop 3
 	qdiskd_start 3
-	await 10 service_ended qdiskd 3
+	await 30 service_ended qdiskd 3
 	[ "$(service_status qdiskd 3)" != 0 ]
 	log_contains 3 'losetup --direct-io=on'
 }

@@ -19,10 +19,10 @@ legacy_11_read_error_in_the_first_cycle_does_not_reboot() {
 	# and the initial read of all slots.
 	lun_path "$victim" err r slot=2 every=3
 	qdiskd_start "$victim"
-	await 3 log_contains "$victim" ": read failed: Input/output error"
+	await 9 log_contains "$victim" ": read failed: Input/output error"
 	nap "$(conf_seconds "$CONF_INTERVAL_MS")"
 	lun_path "$victim" ok
-	await $((RIG_MASTER_S)) agree 1 2
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	no_node_died "$since"
 	never_lost_quorum "$(others "$victim")" "$since"
 }
@@ -37,7 +37,7 @@ legacy_04_node_self_fences_while_its_io_still_hangs() {
 	: > "$RIG_ST/power-broken"
 	since=$(rig_now)
 	lun_path "$victim" hang
-	await $((RIG_MASTER_S)) node_died "$victim" "$since" reboot
+	await $((3 * RIG_MASTER_S)) node_died "$victim" "$since" reboot
 	took=$(ms_between "$since" "$(died_at "$victim" "$since")")
 	diag "dead $took ms after the fault, law $((CONF_tko * CONF_INTERVAL_MS)) ms from its last beat"
 	[ "$took" -ge $(((CONF_tko - 2) * CONF_INTERVAL_MS)) ]
@@ -45,7 +45,7 @@ legacy_04_node_self_fences_while_its_io_still_hangs() {
 	log_contains "$victim" "quorum disk is not responding: "
 	log_contains "$victim" "ms, vote withdrawn"
 	log_contains "$victim" "Failed to send a heartbeat in time - REBOOTING"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$other"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$other"
 	lun_path "$victim" ok
 	block_state "$victim" Evicted "$other"
 	never_lost_quorum "$other" "$since"

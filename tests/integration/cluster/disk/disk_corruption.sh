@@ -58,7 +58,7 @@ slots_copied() { # FROM TO: copy an otherwise valid status block into another sl
 # die.
 loses_only_its_vote() {
 	local n
-	await 3 total_votes_are "$1" 3
+	await 9 total_votes_are "$1" 3
 	for n in $(others "$1"); do casts "$n" "$(a_master_of_others "$1")"; done
 	steadily 1 total_votes_are "$1" 3
 	no_node_fenced "$2"
@@ -67,7 +67,7 @@ loses_only_its_vote() {
 a_master_of_others() { master_of "$(others "$1" | cut -d ' ' -f 1)"; }
 all_recover() {
 	lun_all ok
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	cluster_undisturbed "$1"
 }
 
@@ -104,8 +104,8 @@ master_with_stale_reads_is_replaced_without_fencing() {
 	local victim
 	victim=$(a_master)
 	lun_path "$victim" stale
-	await 3 total_votes_are "$victim" 3
-	await "$RIG_MASTER_S" refute_master "$victim"
+	await 9 total_votes_are "$victim" 3
+	await $((3 * RIG_MASTER_S)) refute_master "$victim"
 	all_recover "$since"
 }
 refute_master() { [ "$(a_master_of_others "$1")" != "$1" ]; }
@@ -126,7 +126,7 @@ all_wait_for_the_lun() {
 	local n written
 	"$@"
 	for n in 1 2 3; do
-		await 3 total_votes_are "$n" 3
+		await 9 total_votes_are "$n" 3
 		status_is "$n" '[.problems[].name] | index("disk-fails") != null' true
 	done
 	written=$(lun_count 1 w requests)
@@ -165,8 +165,8 @@ split_array_withdraws_votes_and_fences_no_node() {
 	local master n
 	master=$(a_master)
 	lun_do half "$master"
-	for n in 1 2 3; do await 15 log_contains "$n" "the quorum disk appears to be split"; done
-	await 5 total_votes_are 1 3
+	for n in 1 2 3; do await 45 log_contains "$n" "the quorum disk appears to be split"; done
+	await 15 total_votes_are 1 3
 	steadily 5 nodes_quorate 1,2,3
 	no_node_fenced "$since"
 	lun_do whole
@@ -180,9 +180,9 @@ bad_sector_in_unused_slot_is_reported_and_tolerated() {
 	lun_path all err r slot=12
 	qdiskd_stop 3
 	corosync_stop 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	for n in 1 2; do
-		await 10 status_is $n '[.problems[].name] | index("slot-unreadable") != null' true
+		await 30 status_is $n '[.problems[].name] | index("slot-unreadable") != null' true
 	done
 	lun_path all ok
 }

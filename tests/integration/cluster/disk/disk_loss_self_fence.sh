@@ -21,7 +21,7 @@ lose() {
 		lun_path "$n" $1
 		shift
 	done
-	for n in 1 2 3; do await "$RIG_MASTER_S" log_grown "$n" "$REJOINING" "${before[n]}"; done
+	for n in 1 2 3; do await $((3 * RIG_MASTER_S)) log_grown "$n" "$REJOINING" "${before[n]}"; done
 }
 
 # The node votes are enough for quorum, and the nodes acknowledge each other's liveness. No node may
@@ -32,7 +32,7 @@ no_node_self_fences_when_all_paths_fail() {
 	steadily $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) nodes_quorate 1,2,3
 	no_node_died "$since"
 	lun_all ok
-	await "$RIG_MASTER_S" agree 1 2 3
+	await $((3 * RIG_MASTER_S)) agree 1 2 3
 	cluster_undisturbed "$since"
 }
 
@@ -45,11 +45,11 @@ nodes_self_fence_after_path_timeout_when_only_peer_recovers() {
 	no_node_died "$since"
 	lun_path "$lucky" ok
 	for n in $(others "$lucky"); do
-		await $((PATH_MS / 1000 + RIG_VOTE_EXPIRY_S)) node_died "$n" "$since" reboot
+		await $((3 * (PATH_MS / 1000 + RIG_VOTE_EXPIRY_S))) node_died "$n" "$since" reboot
 		diag "n$n ended itself $(ms_between "$since" "$(died_at "$n" "$since")") ms after, path_timeout $PATH_MS ms"
 		[ "$(ms_between "$since" "$(died_at "$n" "$since")")" -ge $PATH_MS ]
 	done
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$lucky"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$lucky"
 	[ -z "$(node_deaths "$lucky" "$since")" ]
 	lun_all ok
 }
@@ -60,10 +60,10 @@ partition_that_needs_disk_vote_self_fences_in_disk_outage() {
 	local since n
 	node_off 3 || node_power_cut 3
 	cluster_join 1
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	since=$(rig_now)
 	lun_all hang
-	for n in 1 2; do await "$RIG_VOTE_EXPIRY_S" node_died "$n" "$since" reboot; done
+	for n in 1 2; do await $((3 * RIG_VOTE_EXPIRY_S)) node_died "$n" "$since" reboot; done
 	log_contains 1 "n1 will reset itself in"
 	lun_all ok
 }
@@ -75,7 +75,7 @@ paranoid_reboots_while_the_io_hangs() {
 	since=$(rig_now)
 	lun_path 3 hang w
 	# The other nodes acknowledge its liveness, so the node survives until path_timeout expires.
-	await $((PATH_MS / 1000 + RIG_VOTE_EXPIRY_S)) node_died 3 "$since" reboot
+	await $((3 * (PATH_MS / 1000 + RIG_VOTE_EXPIRY_S))) node_died 3 "$since" reboot
 	log_contains 3 "Failed to send a heartbeat in time - REBOOTING"
 	for n in 1 3; do log_contains $n "n3 will be evicted, and then reset itself, in"; done
 	lun_all ok

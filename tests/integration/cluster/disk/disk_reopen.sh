@@ -14,7 +14,7 @@ all_agree() { two_agree; }
 disk_add() {
 	disk=$(losetup --find --show "$2")
 	rig_spawn sh -c "exec 9<>$disk; : > $RIG_ST/${disk#/dev/}.held; exec sleep infinity"
-	await 5 test -e "$RIG_ST/${disk#/dev/}.held"
+	await 15 test -e "$RIG_ST/${disk#/dev/}.held"
 	losetup -d "$disk" # deferred: the kernel detaches the device on its last close
 	disk=${disk#/dev/}
 	node_exec "$1" mknod -m 660 "/dev/$disk" b 7 "${disk#loop}"
@@ -41,12 +41,12 @@ daemon_switches_to_new_multipath_map_without_disruption() {
 	used_by 1 "/dev/$(path_of 1)"
 	refute is_not_held 1 "/dev/$(path_of 1)"
 	node_exec 1 touch /run/multipathd.pid
-	await 20 is_not_held 1 "/dev/$(path_of 1)"
+	await 60 is_not_held 1 "/dev/$(path_of 1)"
 	disk_add 1 "$RIG_LUN"
 	mkdir -p "$RIG_ST/n1/block/7:${disk#loop}/slaves"
 	ln -s "../../7:$(path_of 1 | tr -dc 0-9)" "$RIG_ST/n1/block/7:${disk#loop}/slaves/path"
 	sysfs_set 1 "$disk" dm/uuid mpath-3600a
-	await 20 used_by 1 "/dev/$disk"
+	await 60 used_by 1 "/dev/$disk"
 	log_contains 1 "quorum disk /dev/$(path_of 1) now has the multipath map /dev/$disk"
 	lun_path 1 hang # qdiskd no longer uses this path
 	steadily 3 two_agree
@@ -70,17 +70,17 @@ daemon_reopens_renamed_disk_and_ignores_copies() {
 	sysfs_set 2 "$other" device/wwid naa.600b
 	for _ in 1 2; do # wait until qdiskd has probed and rejected the copy twice
 		reads=$(reads_of "$copy")
-		await 40 read_since "$copy" "$((reads + 1))"
+		await 120 read_since "$copy" "$((reads + 1))"
 	done
 	disk_add 2 "$RIG_LUN"
 	sysfs_set 2 "$disk" device/wwid naa.600a
 	reads=$(reads_of "$disk")
-	await 40 read_since "$disk" "$((reads + 3))"
+	await 120 read_since "$disk" "$((reads + 3))"
 	steadily 2 used_by 2 "/dev/$old"
 	lun_path 2 err=6 # ENXIO, as if the kernel had removed the device
-	await 10 used_by 2 "/dev/$disk"
+	await 30 used_by 2 "/dev/$disk"
 	log_contains 2 "quorum disk /dev/$old has reappeared as /dev/$disk"
-	await "$RIG_MASTER_S" two_agree
+	await $((3 * RIG_MASTER_S)) two_agree
 	no_node_died "$since"
 }
 

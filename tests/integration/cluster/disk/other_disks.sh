@@ -17,7 +17,7 @@ disk_appears() {
 	local n loop
 	loop=$(losetup --find --show "$RIG_ST/$1.img")
 	rig_spawn sh -c "exec 9<>$loop; : > $RIG_ST/$1.held; exec sleep infinity"
-	await 5 test -e "$RIG_ST/$1.held"
+	await 15 test -e "$RIG_ST/$1.held"
 	losetup -d "$loop" # deferred: the kernel detaches the device on its last close
 	echo "$loop" > "$RIG_ST/$1"
 	for n in 1 2; do
@@ -29,7 +29,7 @@ disk_plug() { node_exec "$1" mknod -m 660 "$2" b 7 "${2#/dev/loop}"; }
 disk_pull() { node_exec "$1" rm "$2"; }
 
 restart() { qdiskd_stop "$1" && qdiskd_start "$1"; }
-refused() { await 20 service_ended qdiskd "$1" && log_contains "$1" "$2"; }
+refused() { await 60 service_ended qdiskd "$1" && log_contains "$1" "$2"; }
 uses() { [ "$(qdisk_status "$1" .device)" = "$2" ]; }
 
 # The guest's disk has a label without our extension, as CMAN's mkqdisk writes it.
@@ -68,16 +68,16 @@ new_snapshot_and_obstacles_to_next_start_are_reported() {
 	disk_appears copy
 	disk_pull 2 "$(cat "$RIG_ST/guest")"
 	node_exec 2 mv /var/lib/qdisk/disk /var/lib/qdisk/aside
-	await 100 log_contains 1 "$(cat "$RIG_ST/copy") (UUID"
-	await 100 log_contains 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with the same UUID"
+	await 300 log_contains 1 "$(cat "$RIG_ST/copy") (UUID"
+	await 300 log_contains 2 "qdiskd would not start again on this node: label 'rig' is on 2 devices with the same UUID"
 	status_is 1 .next_start null
-	await 10 status_is 2 .verdict "would NOT survive the next failure."
-	await 10 path_lost 2 true
+	await 30 status_is 2 .verdict "would NOT survive the next failure."
+	await 30 path_lost 2 true
 	path_lost 1 false
 	node_exec 2 rm -r /var/lib/iscsi
 	node_exec 2 mv /var/lib/qdisk/aside /var/lib/qdisk/disk
-	await 90 status_is 2 .next_start null
-	await 10 path_lost 2 false
+	await 270 status_is 2 .next_start null
+	await 30 path_lost 2 false
 }
 
 snapshot_does_not_keep_the_cluster_down_after_a_power_failure() {

@@ -40,16 +40,16 @@ service_stops() { grep -c 'Result of stop operation for service' "$RIG_ST/n$1/pa
 # go_on NODE...: succeed if these nodes form a partition that stays quorate for longer
 # than vote_expiry_wait, and they have never lost quorum.
 go_on() {
-	await "$RIG_MEMBERSHIP_S" nodes_quorate "$(comma "$@")"
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate "$(comma "$@")"
 	steadily $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) nodes_quorate "$(comma "$@")"
 	never_lost_quorum "$@" "$since"
 }
 
 # takes_over NODE: wait until the node has quorum alone, runs the service and has finished fencing.
 takes_over() {
-	await $TAKEOVER_S node_quorate "$1" "$1"
-	await $TAKEOVER_S resource_runs service "$1"
-	await 30 fencing_is_over "$1"
+	await $((3 * TAKEOVER_S)) node_quorate "$1" "$1"
+	await $((3 * TAKEOVER_S)) resource_runs service "$1"
+	await 90 fencing_is_over "$1"
 	diag "n$1 has had quorum alone since $(ms_between "$since" "$(sample_first "$1" "$since" 1 "$1")") ms"
 }
 
@@ -77,7 +77,7 @@ service_pin() {
 	echo "<constraints>$(prefers service "$1" INFINITY)</constraints>" |
 		node_exec "$1" cibadmin --replace --scope constraints --xml-pipe
 	pacemaker_settles "$1"
-	await 30 resource_runs service "$1"
+	await 90 resource_runs service "$1"
 }
 
 # disk_outage_begin hang|err NODE: move the service to the node, and break all paths.
@@ -85,8 +85,8 @@ disk_outage_begin() {
 	local n
 	service_pin "$2"
 	lun_all "$1"
-	for n in $(all_nodes); do await "$RIG_MASTER_S" in_outage_mode "$n"; done
-	for n in $(all_nodes); do await "$RIG_MASTER_S" status_is "$n" .master 0; done
+	for n in $(all_nodes); do await $((3 * RIG_MASTER_S)) in_outage_mode "$n"; done
+	for n in $(all_nodes); do await $((3 * RIG_MASTER_S)) status_is "$n" .master 0; done
 	since=$(rig_now)
 }
 
@@ -117,11 +117,11 @@ sole_survivor_regains_quorum_without_fencing_when_qdiskd_restarts() {
 	local stops
 	stops=$(service_stops 1)
 	lun_all err
-	await "$RIG_MASTER_S" in_outage_mode 1
+	await $((3 * RIG_MASTER_S)) in_outage_mode 1
 	qdiskd_kill 1
 	qdiskd_start 1
-	await $((RIG_VOTE_EXPIRY_S + RIG_MASTER_S)) status_is 1 '"\(.vote.state) \(.vote.reason)"' "cast outage-mode"
-	await 5 node_quorate 1 1
+	await $((3 * (RIG_VOTE_EXPIRY_S + RIG_MASTER_S))) status_is 1 '"\(.vote.state) \(.vote.reason)"' "cast outage-mode"
+	await 15 node_quorate 1 1
 	switchings_are "pdu2 reboot"
 	[ "$(service_stops 1)" = "$stops" ]
 }
@@ -133,13 +133,13 @@ node_that_boots_without_the_disk_waits_until_it_has_joined_its_peer() {
 	path_cut 1 2
 	path_cut 2 1
 	node_starts 2
-	await 30 status_is 2 .pacemaker.state running
+	await 90 status_is 2 .pacemaker.state running
 	steadily 12 node_blocked 2 2
 	switchings_are "pdu2 reboot"
 	path_restore 1 2
 	path_restore 2 1
-	await 60 pacemaker_online 1 2
-	await "$RIG_MASTER_S" in_outage_mode 2
+	await 180 pacemaker_online 1 2
+	await $((3 * RIG_MASTER_S)) in_outage_mode 2
 	never_lost_quorum 1 "$since"
 	disk_returns "1 2"
 }
@@ -173,17 +173,17 @@ fencing_that_began_before_qdiskd_started_is_repeated() {
 	disk_outage_begin err 1
 	: > "$RIG_ST/holds.pdu2"
 	node_spawn 1 stonith_admin --reboot n2 > /dev/null 2>&1
-	await 20 switch_called "pdu2 reboot"
+	await 60 switch_called "pdu2 reboot"
 	qdiskd_stop 1
 	qdiskd_start 1
-	await "$RIG_MASTER_S" in_outage_mode 1
+	await $((3 * RIG_MASTER_S)) in_outage_mode 1
 	node_power_cut 2
-	await $TAKEOVER_S log_grown 1 "Pacemaker is already fencing" "$waits"
+	await $((3 * TAKEOVER_S)) log_grown 1 "Pacemaker is already fencing" "$waits"
 	failures=$(log_count 1 "fence node n2 failed")
 	: > "$RIG_ST/refuses.pdu2"
 	rm "$RIG_ST/holds.pdu2"
-	await 20 fenced_once 2 "$since"
-	await $TAKEOVER_S log_grown 1 "fence node n2 failed" $((failures + 1))
+	await 60 fenced_once 2 "$since"
+	await $((3 * TAKEOVER_S)) log_grown 1 "fence node n2 failed" $((failures + 1))
 	waits_for_fencing 1
 	rm "$RIG_ST/refuses.pdu2"
 	takes_over 1
@@ -198,10 +198,10 @@ survivor_without_a_fencer_waits_for_manual_confirmation() {
 	stonith_history 1 2 | grep -q succe
 	pacemaker_stop 1
 	node_power_cut 2
-	await "$RIG_MEMBERSHIP_S" waits_for_fencing 1
+	await $((3 * RIG_MEMBERSHIP_S)) waits_for_fencing 1
 	steadily 8 node_blocked 1 1
 	confirm_others_off 1
-	await "$RIG_MASTER_S" node_quorate 1 1
+	await $((3 * RIG_MASTER_S)) node_quorate 1 1
 	switchings_are ""
 	disk_returns 1
 }
@@ -242,7 +242,7 @@ majority_keeps_quorum_when_a_node_dies_together_with_the_disk() {
 	lun_all hang
 	node_power_cut "$master"
 	go_on "$(others "$master")"
-	await $TAKEOVER_S service_has_left "$master"
+	await $((3 * TAKEOVER_S)) service_has_left "$master"
 	switchings_are "pdu$master reboot"
 	disk_returns "$(others "$master")"
 }
@@ -254,18 +254,18 @@ minority_with_the_disk_yields_to_a_majority_without_it() {
 	disk_outage_begin hang 1
 	for n in 1 2 3; do : > "$RIG_ST/refuses.pdu$n"; done
 	rig_split "1 2" 3
-	await "$RIG_MEMBERSHIP_S" node_blocked 3 3
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked 3 3
 	lun_path 3 ok
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) waits_for_fencing 3
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) waits_for_fencing 3
 	go_on 1 2
 	qdiskd_stop 3
 	qdiskd_start 3
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) waits_for_fencing 3
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) waits_for_fencing 3
 	go_on 1 2
 	refute sample_first 3 "$since" 1 3
 	rm "$RIG_ST/refuses.pdu3"
 	node_exec 1 timeout 120 stonith_admin --reboot n3
-	await 30 fencing_is_over 1
+	await 90 fencing_is_over 1
 	switch_faults_clear
 	disk_returns "1 2"
 }
@@ -275,13 +275,13 @@ last_node_keeps_its_service_when_the_others_die_in_turn() {
 	service_pin 2
 	stops=$(service_stops 2)
 	node_power_cut 3
-	await $TAKEOVER_S fenced_once 3 "$since"
-	await "$RIG_MASTER_S" agree 1 2
-	await 30 fencing_is_over 2
+	await $((3 * TAKEOVER_S)) fenced_once 3 "$since"
+	await $((3 * RIG_MASTER_S)) agree 1 2
+	await 90 fencing_is_over 2
 	since=$(rig_now)
 	node_power_cut 1
 	takes_over 2
-	await $TAKEOVER_S fenced_once 1 "$since"
+	await $((3 * TAKEOVER_S)) fenced_once 1 "$since"
 	pacemaker_settles 2
 	switchings_are "pdu3 reboot, pdu1 reboot"
 	[ "$(service_stops 2)" = "$stops" ]

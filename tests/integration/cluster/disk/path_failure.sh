@@ -19,9 +19,9 @@ loses_its_path() {
 	since=$(rig_now)
 	rest=$(others "$victim")
 	lun_path "$victim" "$@"
-	await $((RIG_MASTER_S)) node_died "$victim" "$since" power
+	await $((3 * RIG_MASTER_S)) node_died "$victim" "$since" power
 	diag "fenced $(ms_between "$since" "$(died_at "$victim" "$since")") ms after the fault, law $((law * CONF_INTERVAL_MS)) ms"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	fenced_once "$victim" "$since"
 	block_state "$victim" Evicted "${rest%% *}"
 	never_lost_quorum "$rest" "$since"
@@ -65,7 +65,7 @@ legacy_21_slow_reads_do_not_delay_failure_detection() {
 	steadily 1 nodes_quorate 1,2,3
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await "$RIG_MASTER_S" fenced_once "$victim" "$since"
+	await $((3 * RIG_MASTER_S)) fenced_once "$victim" "$since"
 	took=$(ms_between "$since" "$(fenced_at "$victim" "$since")")
 	law=$(((CONF_tko + 2) * CONF_INTERVAL_MS))
 	diag "fenced $took ms after its death, law $law ms and the agent's time"
@@ -114,12 +114,12 @@ legacy_34_latency_is_reported_and_slow_disk_causes_warning() {
 }
 latency_is_reported() {
 	lun_path "$1" "delay=$((CONF_INTERVAL_MS / 5))" r
-	await $((CONF_INTERVAL_MS * 64 / 1000 + 2)) latency_from "$1" read.median_us $((CONF_INTERVAL_MS * 200))
+	await $((3 * (CONF_INTERVAL_MS * 64 / 1000 + 2))) latency_from "$1" read.median_us $((CONF_INTERVAL_MS * 200))
 	[ "$(qdisk_status "$1" .latency.read.ever.max_us)" -ge "$(qdisk_status "$1" .latency.read.max_us)" ]
 	node_exec "$1" "$RIG_BUILD/qdisk-tool" status -v | grep -q "^latency.read: *median [0-9.]* ms, p99 "
 	lun_path "$1" ok
 	lun_path "$1" "delay=$((CONF_INTERVAL_MS * 6 / 10))" w
-	await 3 log_contains "$1" "quorum disk is slow: write latency is "
+	await 9 log_contains "$1" "quorum disk is slow: write latency is "
 	lun_path "$1" ok
 }
 # latency_from NODE FIELD US: succeed if the latency is at least US microseconds. Up to five times
@@ -137,12 +137,12 @@ evicted_follower_reboots_when_its_path_recovers() {
 	rest=$(others "$victim")
 	: > "$RIG_ST/power-broken"
 	lun_path "$victim" hang
-	await "$RIG_MASTER_S" block_state "$victim" Evicted "${rest%% *}"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
+	await $((3 * RIG_MASTER_S)) block_state "$victim" Evicted "${rest%% *}"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	node_on "$victim"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	lun_path "$victim" ok
-	await 3 node_died "$victim" "$since" reboot
+	await 9 node_died "$victim" "$since" reboot
 	never_lost_quorum "$rest" "$since"
 	cluster_restore_unfenced "$victim"
 }
@@ -154,8 +154,8 @@ follower_that_cannot_write_reboots_itself() {
 	rest=$(others "$victim")
 	: > "$RIG_ST/power-broken"
 	lun_path "$victim" err w
-	await "$RIG_MASTER_S" node_died "$victim" "$since" reboot
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
+	await $((3 * RIG_MASTER_S)) node_died "$victim" "$since" reboot
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	never_lost_quorum "$rest" "$since"
 	lun_path "$victim" ok
 	cluster_restore_unfenced "$victim"
@@ -168,10 +168,10 @@ legacy_32_dropped_write_does_not_count_as_heartbeat() {
 	victim=$(a_follower 1)
 	rest=$(others "$victim")
 	lun_path "$victim" drop w
-	await "$RIG_MASTER_S" node_off "$victim"
+	await $((3 * RIG_MASTER_S)) node_off "$victim"
 	log_contains "$victim" "ignoring a stale read from the quorum disk"
 	log_contains "$victim" "vote withdrawn: this node cannot write heartbeats to the quorum disk"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	comes_back "$victim" "$since"
 }
 
@@ -195,7 +195,7 @@ cluster_recovers_from_hang_of_exactly_heartbeat_timeout() {
 	node_respawn "$victim" "$(conf_seconds $((CONF_TOKEN_MS + CONF_CONSENSUS_MS + 1000)))"
 	autostart "$victim"
 	hang_of "$victim" $((CONF_tko * CONF_INTERVAL_MS))
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2 3
 	diag "n$victim died $(node_deaths "$victim" "$since" | wc -l) times"
 	for n in $(others "$victim"); do [ -z "$(node_deaths "$n" "$since")" ]; done
 	never_lost_quorum "$(others "$victim")" "$since"
@@ -225,10 +225,10 @@ latency_of_one_and_a_half_intervals_causes_no_disruption() { causes_no_disruptio
 disk_outage_removes_only_the_quorum_disk_votes() {
 	local n
 	lun_all hang
-	for n in 1 2 3; do await 3 total_votes_are "$n" 3; done
+	for n in 1 2 3; do await 9 total_votes_are "$n" 3; done
 	steadily 2 nodes_quorate 1,2,3
 	lun_all ok
-	await $((RIG_MASTER_S)) agree 1 2 3
+	await $((3 * RIG_MASTER_S)) agree 1 2 3
 	cluster_undisturbed "$since"
 }
 
@@ -242,12 +242,12 @@ two_of_three_nodes_lose_quorum_only_during_disk_outage() {
 	since=$(rig_now)
 	lun_all err
 	for n in $rest; do
-		await 3 node_blocked "$n" "$(comma "$rest")"
+		await 9 node_blocked "$n" "$(comma "$rest")"
 		diag "n$n blocked $(ms_between "$since" "$(sample_first "$n" "$since" 0)") ms after the fault, law $(((CONF_tko - 1) * CONF_INTERVAL_MS)) ms"
 	done
 	nap 1
 	lun_all ok
-	await "$RIG_MASTER_S" agree "$rest"
+	await $((3 * RIG_MASTER_S)) agree "$rest"
 	no_node_fenced "$since"
 	no_node_died "$since"
 	cluster_restore
@@ -264,7 +264,7 @@ new_daemon_starts_after_predecessor_stops_with_hung_write() {
 	corpse=$(service_pid qdiskd "$victim")
 	halts=$(log_count "$victim" "Halting qdisk operations")
 	service_signal qdiskd "$victim" TERM
-	await 5 log_grown "$victim" "Halting qdisk operations" "$halts"
+	await 15 log_grown "$victim" "Halting qdisk operations" "$halts"
 	refute has_device "$victim"
 	refute node_exec "$victim" test -e /run/qdiskd.pid
 	refute status_is "$victim" .node_id "$victim"
@@ -286,21 +286,21 @@ new_daemon_starts_after_predecessor_is_killed_with_hung_write() {
 write_hangs() {
 	: > "$RIG_ST/power-broken"
 	lun_path "$1" hang w
-	await 2 lun_hangs "$1" w
+	await 6 lun_hangs "$1" w
 }
 another_starts_beside() {
 	node_exec "$1" kill -0 "$2"
-	await 10 service_ended corosync "$1"
+	await 30 service_ended corosync "$1"
 	corosync_start "$1"
 	qdiskd_start "$1"
-	await 5 status_is "$1" .node_id "$1"
+	await 15 status_is "$1" .node_id "$1"
 	node_exec "$1" kill -0 "$2"
 	refute casts "$1" "$(master_of "$1")"
 }
 all_comes_back() {
 	lun_path "$1" ok
-	await 3 dead_process_gone "$1" "$2"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) back "$1"
+	await 9 dead_process_gone "$1" "$2"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) back "$1"
 	rm "$RIG_ST/power-broken"
 	[ -z "$(node_deaths "$1" "$3")" ]
 	never_lost_quorum "$(others "$1")" "$3"

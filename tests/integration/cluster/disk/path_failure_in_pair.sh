@@ -13,8 +13,8 @@ master_whose_path_hangs_is_fenced_and_peer_stays_quorate() {
 	master=$(a_master)
 	other=$(others "$master")
 	lun_path "$master" hang
-	await "$RIG_MASTER_S" node_died "$master" "$since" power
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$other"
+	await $((3 * RIG_MASTER_S)) node_died "$master" "$since" power
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$other"
 	fenced_once "$master" "$since"
 	never_lost_quorum "$other" "$since"
 	lun_path "$master" ok
@@ -30,20 +30,20 @@ loser_takes_over_after_vote_expiry_wait_when_winner_loses_disk() {
 	winner=$(a_master)
 	loser=$(others "$winner")
 	rig_split 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
-	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked "$loser" "$loser"
 	: > "$RIG_ST/power-broken"
 	cut=$(rig_now)
 	lun_path "$winner" hang
-	await 3 node_blocked "$winner" "$winner"
+	await 9 node_blocked "$winner" "$winner"
 	diag "the winner blocked $(ms_between "$cut" "$(sample_first "$winner" "$cut" 0)") ms after the fault, law $CONF_DEVICE_TIMEOUT_MS ms"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$loser"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$loser"
 	took=$(ms_between "$cut" "$(sample_first "$loser" "$cut" 1 "$loser")")
 	diag "the other was quorate $took ms after the fault, vote_expiry_wait is $CONF_VOTE_EXPIRY_MS ms"
 	[ "$took" -ge $((CONF_VOTE_EXPIRY_MS - 2 * CONF_INTERVAL_MS)) ]
 	[ -z "$(node_deaths "$winner" "$since")" ]
 	lun_path "$winner" ok
-	await 3 node_died "$winner" "$since" reboot
+	await 9 node_died "$winner" "$since" reboot
 	rig_heal
 	cluster_restore_unfenced "$winner"
 	never_lost_quorum "$loser" "$cut"

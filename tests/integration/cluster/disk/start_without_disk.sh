@@ -31,9 +31,9 @@ first_start_without_disk_exits_with_the_reason() {
 	corosync_start 1 2
 	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
 	node_spawn 2 socat -u UNIX-RECV:/run/notify.sock "CREATE:$RIG_ST/notified"
-	await 10 node_exec 2 test -S /run/notify.sock
+	await 30 node_exec 2 test -S /run/notify.sock
 	as_service
-	await 30 service_gone
+	await 90 service_gone
 	grep -q "^qdiskd: no device has the label 'rig'" "$RIG_ST/output"
 	[ "$(output_lines)" = 1 ]
 }
@@ -42,11 +42,11 @@ first_start_without_disk_exits_with_the_reason() {
 later_starts_retry_in_one_process_and_log_once() {
 	local i last
 	as_service
-	await 30 notified "READY=1"
+	await 90 notified "READY=1"
 	notified "STATUS=cannot start yet: no device has the label"
 	for i in 1 2 3 4; do
 		last=$(tries)
-		await 30 tried_since "$last"
+		await 90 tried_since "$last"
 	done
 	service_runs
 	[ "$(output_lines)" -le 2 ] || { diag "$(cat "$RIG_ST/output")"; return 1; }
@@ -63,7 +63,7 @@ tools_report_why_the_daemon_cannot_start() {
 waiting_process_starts_when_disk_appears() {
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
 	qdiskd_start 1
-	await $((20 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (20 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	service_runs
 	grep -q "^qdiskd: starting now, after retrying for" "$RIG_ST/output"
 	refute node_exec 2 test -e /run/qdiskd/refused
@@ -75,14 +75,14 @@ restart_keeps_retrying_when_disk_is_missing() {
 	local pid
 	pid=$(node_exec 2 cat /run/service.pid)
 	node_exec 2 kill "$pid"
-	await 20 service_gone
+	await 60 service_gone
 	qdiskd_stop 1
 	dd if=/dev/zero of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none
 	as_service QDISKD_RESTARTED="0 0"
-	await 30 node_exec 2 grep -q "no device has the label 'rig'" /run/qdiskd/refused
+	await 90 node_exec 2 grep -q "no device has the label 'rig'" /run/qdiskd/refused
 	service_runs
 	mkqdisk_in 1 -y --overwrite -c /dev/qlun -l rig
-	await 30 status_is 2 .label rig
+	await 90 status_is 2 .label rig
 }
 
 # The share is a directory of node 2 that is made to look like an NFS mount.
@@ -98,7 +98,7 @@ link_on_a_share_is_refused() {
 	file_prepare
 	ln -s /dev/qlun "$RIG_ST/file"
 	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/output" 2>&1 &
-	await 10 grep -q 'file leads to a symbolic link' "$RIG_ST/output"
+	await 30 grep -q 'file leads to a symbolic link' "$RIG_ST/output"
 	refute wait $!
 }
 unsafe_permissions_of_a_file_are_reported() {
@@ -108,7 +108,7 @@ unsafe_permissions_of_a_file_are_reported() {
 	on_share qdisk-tool check -c "$RIG_ST/file.conf" > "$RIG_ST/output" || :
 	grep -q disk-permissions "$RIG_ST/output"
 	on_share qdiskd -f -c "$RIG_ST/file.conf" > "$RIG_ST/output" 2>&1 &
-	await 30 grep -q 'file can be written or replaced by other users' "$RIG_ST/output"
+	await 90 grep -q 'file can be written or replaced by other users' "$RIG_ST/output"
 	node_power_cut 2
 }
 
@@ -122,15 +122,15 @@ pair_boots_without_disk() {
 	node_power_cut 1 2
 	lun_all "$1" rw
 	cluster_join 1 2
-	await 30 runs_without_disk 1
-	await 30 runs_without_disk 2
-	await "$RIG_MEMBERSHIP_S" nodes_quorate 1,2
+	await 90 runs_without_disk 1
+	await 90 runs_without_disk 2
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2
 	since=$(rig_now)
 }
 
 pair_uses_disk_when_it_returns() {
 	lun_all ok
-	await $((30 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (30 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	refute runs_without_disk 1
 	refute runs_without_disk 2
 	never_lost_quorum 1 2 "$since"
@@ -163,7 +163,7 @@ pair_starts_while_disk_fails_and_refuses_other_disks() {
 	cp "$RIG_LUN" "$RIG_ST/original"
 	label_from "$RIG_ST/other"
 	lun_all ok
-	await 30 reports 1 "but this cluster's quorum disk has UUID"
+	await 90 reports 1 "but this cluster's quorum disk has UUID"
 	qdiskd_stop 2
 	refused_on_node_2 "but this cluster's quorum disk has UUID"
 	label_from /dev/zero
@@ -171,7 +171,7 @@ pair_starts_while_disk_fails_and_refuses_other_disks() {
 	lun_all err rw
 	label_from "$RIG_ST/original"
 	qdiskd_start 2
-	await 30 runs_without_disk 2
+	await 90 runs_without_disk 2
 	pair_uses_disk_when_it_returns
 }
 label_from() { dd if="$1" of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none; }

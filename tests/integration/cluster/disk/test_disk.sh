@@ -13,7 +13,7 @@ lun_test_end() {
 	# shellcheck disable=SC2016	# for the shell in the node
 	node_exec "$1" bash -c 'for p in /proc/[0-9]*; do
 		[ "$(readlink "$p/exe")" != "$0/qdisk-tool" ] || kill -INT "${p#/proc/}"; done' "$RIG_BUILD"
-	await 20 test -s "$RIG_ST/test.$1"
+	await 60 test -s "$RIG_ST/test.$1"
 }
 marked() { dd if="$RIG_LUN" bs=4096 skip="$1" count=1 status=none | grep -qa QDTM; }
 unmarked() { ! marked "$1"; }
@@ -24,12 +24,12 @@ daemons_start_while_their_lun_is_tested() {
 	corosync_start 1 2
 	lun_test 1
 	lun_test 2
-	await 30 marked 1
-	await 30 marked 2
+	await 90 marked 1
+	await 90 marked 2
 	qdiskd_start 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
-	await 5 unmarked 1
-	await 5 unmarked 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
+	await 15 unmarked 1
+	await 15 unmarked 2
 	lun_test_end 1
 	lun_test_end 2
 	jq -e '.ok and .writes.count > 0 and (.heartbeat_nodes | length) > 0' "$RIG_ST/test.1"

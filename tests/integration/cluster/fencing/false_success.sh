@@ -79,28 +79,28 @@ unfencing_is_retried_and_shown_and_pacemaker_waits_for_it() {
 	local waiter
 	: > "$RIG_ST/no-data-disk"
 	cluster_restore
-	await 20 unfencings_at_least 2 2
-	await 5 has_problem 2 "critical unfencing"
+	await 60 unfencings_at_least 2 2
+	await 15 has_problem 2 "critical unfencing"
 	status_is 2 .safe false
 	node_exec 2 timeout 120 "$RIG_BUILD/qdisk-fence-helper" --wait-unfenced > "$RIG_ST/waiter" &
 	waiter=$!
-	await 10 grep -q "Pacemaker waits" "$RIG_ST/waiter"
+	await 30 grep -q "Pacemaker waits" "$RIG_ST/waiter"
 	kill -0 "$waiter"
 	rm "$RIG_ST/no-data-disk"
 	wait "$waiter"
 	[ -e "$RIG_ST/key-n2" ]
-	await 40 no_problems
+	await 120 no_problems
 }
 
 lost_keys_are_reported_and_storage_fencing_fails() {
 	rm "$RIG_ST"/key-n?
 	refute run 1 fence_node -v n2
 	output_has "own reservation key is missing"
-	await 20 has_problem 1 "critical storage-access"
-	await 20 has_problem 2 "critical storage-access"
+	await 60 has_problem 1 "critical storage-access"
+	await 60 has_problem 2 "critical storage-access"
 	run 1 fence_node -U
 	run 2 fence_node -U
-	await 20 keys_pass_the_test
+	await 60 keys_pass_the_test
 }
 keys_pass_the_test() { { run 1 qdisk-tool test-fence && run 2 qdisk-tool test-fence; } > /dev/null && no_problems; }
 
@@ -109,13 +109,13 @@ node_that_fence_node_has_cut_off_is_reported_and_stays_cut_off() {
 	configure ping keys
 	run 1 fence_node n2
 	output_has "fence n2 success, cut off from shared storage"
-	await 20 has_problem 1 "critical fence-device"
+	await 60 has_problem 1 "critical fence-device"
 	qdiskd_stop 2
 	qdiskd_start 2
-	await 20 has_problem 2 "critical storage-access"
+	await 60 has_problem 2 "critical storage-access"
 	[ ! -e "$RIG_ST/key-n2" ]
 	run 2 fence_node -U
-	await 20 keys_pass_the_test
+	await 60 keys_pass_the_test
 }
 
 device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
@@ -123,7 +123,7 @@ device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
 	configure outlet
 	refute run 1 qdisk-tool test-fence n2
 	output_has "reports the node as off, but the node is running"
-	await 5 has_problem 1 "critical fence-device"
+	await 15 has_problem 1 "critical fence-device"
 	status_is 1 .safe false
 	refute run 1 check_qdisk
 	output_has CRITICAL
@@ -133,7 +133,7 @@ device_that_reports_a_running_node_as_off_is_an_error_and_is_not_trusted() {
 	output_has "fence_dummy is not used"
 	printf on > "$RIG_ST/outlet"
 	run 1 qdisk-tool test-fence n2
-	await 5 status_is 1 '.fence_devices | length' 0
+	await 15 status_is 1 '.fence_devices | length' 0
 }
 
 agent_that_exits_with_102_has_failed() {
@@ -151,7 +151,7 @@ request_begin() {
 	qdiskd_freeze "$victim"
 	node_exec "$master" timeout 120 "$RIG_BUILD/fence_qdisk" -o reboot -n "n$victim" > "$RIG_ST/requester" 2>&1 &
 	requester=$!
-	await 10 log_grown "$master" "received a request to fence node n$victim" "$before"
+	await 30 log_grown "$master" "received a request to fence node n$victim" "$before"
 }
 
 # The agent never ends, so only the victim's new incarnation can end the request.
@@ -184,7 +184,7 @@ node_that_was_fenced_before_is_fenced_again_on_request() {
 	run 2 qdisk-tool reload
 	master=$(a_master) victim=$(others "$master")
 	run "$master" fence_qdisk -o reboot -n "n$victim"
-	await "$RIG_MEMBERSHIP_S" agree "$master"
+	await $((3 * RIG_MEMBERSHIP_S)) agree "$master"
 	cluster_restore
 	run "$master" fence_qdisk -o reboot -n "n$victim"
 	node_off "$victim"

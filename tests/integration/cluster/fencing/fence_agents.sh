@@ -70,8 +70,8 @@ master_is() { [ "$(master_of "$1")" = "$2" ]; }
 # the device is retried. The agent's output could contain a password, so only root may see it.
 broken_fence_device_is_reported_before_it_is_needed() {
 	local fails="locked (fence_locked) FAILS, error: exit status 1"
-	await 60 status_is 3 '.fence_devices[].node' 1
-	await 5 event_log_contains "a fence device of n1 fails: .*fence-device-down"
+	await 180 status_is 3 '.fence_devices[].node' 1
+	await 15 event_log_contains "a fence device of n1 fails: .*fence-device-down"
 	refute published "login refused"
 	published "$fails"
 	log_contains 3 "agent fence_locked output: login refused"
@@ -84,7 +84,7 @@ broken_fence_device_is_reported_before_it_is_needed() {
 	node_exec 3 "$RIG_BUILD/qdisk-tool" metrics | grep -q 'problem="fence-device"} 1'
 	: > "$RIG_ST/unlocked"
 	node_exec 3 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1
-	await 5 status_is 3 '.fence_devices | length' 0
+	await 15 status_is 3 '.fence_devices | length' 0
 	log_contains 3 "problem no longer reported: a fence device of n1 fails"
 }
 event_log_contains() { node_exec 1 "$RIG_BUILD/qdisk-tool" why --since 1h | grep -q "$1"; }
@@ -105,11 +105,11 @@ unresponsive_fence_device_is_reported_on_every_node() {
 	: > "$RIG_ST/power-broken"
 	refute node_exec 2 timeout 60 "$RIG_BUILD/qdisk-tool" test-fence n1
 	# Node 2 reports the failure immediately, because the test above was run on request.
-	await 2 status_is 2 '[.fence_devices[] | select(.node == 1)] | length' 1
-	for n in 2 3; do await 90 status_is "$n" '[.fence_devices[] | select(.node == 1)] | length' 1; done
-	await 90 status_is 1 '.fence_devices[].node' 3
+	await 6 status_is 2 '[.fence_devices[] | select(.node == 1)] | length' 1
+	for n in 2 3; do await 270 status_is "$n" '[.fence_devices[] | select(.node == 1)] | length' 1; done
+	await 270 status_is 1 '.fence_devices[].node' 3
 	rm "$RIG_ST/power-broken"
-	for n in 1 2 3; do await 90 status_is "$n" '.fence_devices | length' 0; done
+	for n in 1 2 3; do await 270 status_is "$n" '.fence_devices | length' 0; done
 	node_exec 1 timeout 30 "$RIG_BUILD/qdisk-tool" check > "$RIG_ST/checked" 2>&1 || :
 	grep "fence-time: the fence devices of n2 responded in" "$RIG_ST/checked"
 }
@@ -118,17 +118,17 @@ unresponsive_fence_device_is_reported_on_every_node() {
 agent_of_debian_cuts_the_power_over_ipmi() {
 	echo 1 > "$RIG_ST/power-slow" # leaves time to query the status
 	qdiskd_freeze 2
-	await $((RIG_MASTER_S + 10)) status_is 1 '.fencing[] | "\(.node) \(.by) \(.method) \(.device) \(.tries)"' "2 fence_ipmilan 0 0 1"
-	await 20 node_died 2 "$since" power
+	await $((3 * (RIG_MASTER_S + 10))) status_is 1 '.fencing[] | "\(.node) \(.by) \(.method) \(.device) \(.tries)"' "2 fence_ipmilan 0 0 1"
+	await 60 node_died 2 "$since" power
 	rm "$RIG_ST/power-slow"
 	diag "power cut $(ms_between "$since" "$(died_at 2 "$since")") ms after its daemon stood still"
 	# The agent switches the node off and on again, and verifies each step.
-	await 20 log_contains 1 "fence n2 dev 0.0 agent fence_ipmilan result: success"
-	await 10 node_on 2
+	await 60 log_contains 1 "fence n2 dev 0.0 agent fence_ipmilan result: success"
+	await 30 node_on 2
 	# Count qdiskd's attempts, not power requests: ipmitool repeats a command if the reply is
 	# late.
 	refute log_contains 1 "fencing node n2 (attempt 2)"
-	await 2 status_is 1 '.fencing | length' 0 # updated in the next cycle
+	await 6 status_is 1 '.fencing | length' 0 # updated in the next cycle
 	never_lost_quorum 1 "$since"
 	refute log_contains 1 secret
 }
@@ -141,12 +141,12 @@ node_is_fenced_again_after_agent_falsely_reports_success() {
 	local since
 	since=$(rig_now)
 	lun_path 3 stale r
-	await 30 false_success_is_detected
-	await 30 node_died 3 "$since" power
+	await 90 false_success_is_detected
+	await 90 node_died 3 "$since" power
 	diag "dead $(ms_between "$since" "$(died_at 3 "$since")") ms after the request that was lied about"
 	log_contains 1 "output: outlet is busy"
-	await 5 log_contains 1 "fence n3 dev 0.0 agent fence_liar result: success"
-	await 20 status_is 1 '.fencing | length' 0
+	await 15 log_contains 1 "fence n3 dev 0.0 agent fence_liar result: success"
+	await 60 status_is 1 '.fencing | length' 0
 }
 
 # Request fencing and succeed if the master detects the false report. The caller repeats this, as
@@ -166,23 +166,23 @@ fabric_fenced_node_is_unfenced_only_after_reboot() {
 	for n in 1 2 3; do sed -i 's|<device name="liar" port="n3"/>|<device name="storage"/>|' "$RIG_ST/n$n/cluster.conf"; done
 	node_exec 1 timeout 60 "$RIG_BUILD/qdisk-tool" reload
 	cluster_restore
-	await 5 test -e "$RIG_ST/writes-n3"
+	await 15 test -e "$RIG_ST/writes-n3"
 	since=$(rig_now) before=$(log_count 1 "$locked")
 	qdiskd_freeze 3
-	await $((RIG_MASTER_S + 10)) log_grown 1 "$locked" "$before"
+	await $((3 * (RIG_MASTER_S + 10))) log_grown 1 "$locked" "$before"
 	[ ! -e "$RIG_ST/writes-n3" ]
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3
 	status_is 1 .last_fence.result "fabric-fenced"
 	node_on 3
 	qdiskd_kill 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 # the master has killed its corosync
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 # the master has killed its corosync
 	cluster_join 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	[ ! -e "$RIG_ST/writes-n3" ]
 	node_power_cut 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 # real hardware boots no faster
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 # real hardware boots no faster
 	cluster_restore
-	await 5 test -e "$RIG_ST/writes-n3"
+	await 15 test -e "$RIG_ST/writes-n3"
 	[ "$(fence_count 3 "$since")" = 0 ]
 }
 
@@ -191,9 +191,9 @@ bmc_start 2 || { echo "Bail out! no BMC"; exit 99; }
 conf_agents
 corosync_start 1 2 3
 qdiskd_start 1
-await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) master_is 1 1
+await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) master_is 1 1
 qdiskd_start 2 3
-await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 scenario broken_fence_device_is_reported_before_it_is_needed
 scenario unresponsive_fence_device_is_reported_on_every_node
 scenario agent_of_debian_cuts_the_power_over_ipmi

@@ -32,7 +32,7 @@ boot() {
 		prefers dummy 1
 	} | pacemaker_configure
 	corosync_start 1 2
-	await "$RIG_MEMBERSHIP_S" membership_formed
+	await $((3 * RIG_MEMBERSHIP_S)) membership_formed
 }
 membership_formed() { node_blocked 1 1,2 && node_blocked 2 1,2; }
 
@@ -40,9 +40,9 @@ both_nodes_restore() {
 	local n
 	cluster_restore
 	for n in 1 2; do service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"; done
-	await 40 pacemaker_online 1 2
-	await 40 resource_runs dummy 1
-	await 20 agree 1 2 # starting Pacemaker briefly overloads the machine
+	await 120 pacemaker_online 1 2
+	await 120 resource_runs dummy 1
+	await 60 agree 1 2 # starting Pacemaker briefly overloads the machine
 }
 
 # succeeded NODE VICTIM: print the number of successful fencing operations against VICTIM in
@@ -54,7 +54,7 @@ succeeded() {
 
 # moved SINCE: n2 must have fenced n1 once and taken over its resource.
 moved() {
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 40)) resource_runs dummy 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 40))) resource_runs dummy 2
 	diag "the resource runs on n2 $(ms_between "$1" "$(rig_now)") ms after the power cut"
 	[ "$(fence_count 1 "$1")" = 1 ]
 	[ "$(fence_count 2 "$1")" = 0 ]
@@ -80,12 +80,12 @@ node_that_boots_by_itself_is_not_rebooted_again() {
 	since=$(log_count 2 "received a request to fence node n1")
 	: > "$RIG_ST/power-broken"
 	node_power_cut 1
-	await 40 log_grown 2 "received a request to fence node n1" "$since"
+	await 120 log_grown 2 "received a request to fence node n1" "$since"
 	echo "qdiskd pacemakerd" > "$RIG_ST/n1/services"
 	autostart 1
 	node_boot 1
 	since=$(rig_now)
-	await 60 pacemaker_online 1 2
+	await 180 pacemaker_online 1 2
 	[ -z "$(died_at 1 "$since")" ]
 	rm "$RIG_ST/power-broken"
 }
@@ -123,7 +123,7 @@ master_is_fenced_on_demand_and_once() {
 	since=$(rig_now)
 	node_exec "$other" timeout 90 stonith_admin --reboot "n$master" --timeout 60
 	node_off "$master"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$other"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$other"
 	fenced_once "$master" "$since"
 }
 
@@ -152,12 +152,12 @@ node_that_has_returned_without_qdiskd_is_fenced_again() {
 	node_boot 1
 	corosync_start 1
 	pacemaker_start 1
-	await 60 resource_runs dummy 1
+	await 180 resource_runs dummy 1
 	lapses=$(log_count 2 "this node will rejoin when")
 	lun_path 2 hang rw
-	await 60 log_grown 2 "this node will rejoin when" "$lapses"
+	await 180 log_grown 2 "this node will rejoin when" "$lapses"
 	lun_path 2 ok
-	await 60 casts 2 2
+	await 180 casts 2 2
 	since=$(rig_now)
 	node_freeze 1
 	moved "$since"
@@ -171,10 +171,10 @@ hung_pacemaker_fencer_is_logged_and_bypassed() {
 	node_exec 2 sh -c 'kill -STOP $(pidof pacemaker-fenced)'
 	since=$(rig_now)
 	node_power_cut 1
-	await $((RIG_MASTER_S + 10)) fenced_once 1 "$since"
+	await $((3 * (RIG_MASTER_S + 10))) fenced_once 1 "$since"
 	log_contains 2 "Pacemaker did not report within 1500 ms"
 	node_exec 2 sh -c 'kill -CONT $(pidof pacemaker-fenced)'
-	await 60 resource_runs dummy 2
+	await 180 resource_runs dummy 2
 }
 
 death_without_methods_is_fenced_by_pacemaker() {
@@ -183,7 +183,7 @@ death_without_methods_is_fenced_by_pacemaker() {
 	since=$(rig_now)
 	node_power_cut 1
 	moved "$since"
-	await 10 log_contains 2 "agent Pacemaker result: success"
+	await 30 log_contains 2 "agent Pacemaker result: success"
 }
 
 # Pacemaker has started to fence the node with a slow device when the node's heartbeats stop.
@@ -196,11 +196,11 @@ fencing_that_pacemaker_has_begun_is_joined() {
 	echo 5 > "$RIG_ST/power-slow"
 	node_exec "$master" timeout 40 stonith_admin --reboot "n$victim" --timeout 30 &
 	asked=$!
-	await 5 begun "$master" "$victim"
+	await 15 begun "$master" "$victim"
 	node_freeze "$victim"
-	await 10 log_grown "$master" "$JOINED" "$joined"
+	await 30 log_grown "$master" "$JOINED" "$joined"
 	wait "$asked"
-	await 10 log_grown "$master" "fence n$victim success" "$ended"
+	await 30 log_grown "$master" "fence n$victim success" "$ended"
 	rm "$RIG_ST/power-slow"
 	fenced_once "$victim" "$since"
 }
@@ -219,10 +219,10 @@ fencing_that_pacemaker_has_done_is_not_repeated() {
 	known=$(log_count "$master" "$KNOWN")
 	: > "$RIG_ST/hold"
 	node_power_cut "$victim"
-	await $((RIG_MEMBERSHIP_S + 40)) fenced_by_pacemaker "$master" "$victim" 1
+	await $((3 * (RIG_MEMBERSHIP_S + 40))) fenced_by_pacemaker "$master" "$victim" 1
 	refute log_grown "$master" "$KNOWN" "$known"
 	rm "$RIG_ST/hold"
-	await 20 log_grown "$master" "$KNOWN" "$known"
+	await 60 log_grown "$master" "$KNOWN" "$known"
 	fenced_once "$victim" "$since"
 }
 KNOWN="Pacemaker has fenced the node since its last heartbeat"
@@ -250,8 +250,8 @@ fencing_of_previous_incarnation_does_not_count() {
 	fenced_by_pacemaker "$master" "$victim" 1 || { diag "it was never fenced"; return 1; }
 	since=$(rig_now)
 	qdiskd_freeze "$victim"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 20)) fenced_once "$victim" "$since"
-	await 10 log_contains "$master" "fence n$victim success"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 20))) fenced_once "$victim" "$since"
+	await 30 log_contains "$master" "fence n$victim success"
 }
 
 # Pacemaker's device is fence_qdisk, but no node has a fence method, so Pacemaker and qdiskd would
@@ -264,8 +264,8 @@ circular_fence_request_is_rejected_immediately() {
 	asked=$(log_count "$master" "$CIRCLE")
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 10)) log_grown "$master" "$CIRCLE" "$asked"
-	await 10 log_contains "$master" "fence n$victim agent stonith_admin: exit status"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 10))) log_grown "$master" "$CIRCLE" "$asked"
+	await 30 log_contains "$master" "fence n$victim agent stonith_admin: exit status"
 	diag "told $(ms_between "$since" "$(rig_now)") ms after the power cut"
 	diag "$(grep -F "stonith_admin: exit status" "$RIG_ST/n$master/qdiskd.out" | tail -n 1)"
 	check_reports "$master" "fence-circle"

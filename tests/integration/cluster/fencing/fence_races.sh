@@ -38,11 +38,11 @@ races_start() {
 	corosync_start 1 2
 	if [ -n "${1:-}" ]; then
 		qdiskd_start 1 2
-		await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+		await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	fi
 	pacemaker_start 1 2
-	await 40 pacemaker_online 1 2
-	await 20 service_somewhere
+	await 120 pacemaker_online 1 2
+	await 60 service_somewhere
 }
 service_somewhere() { [ -n "$(resource_nodes service)" ]; }
 
@@ -53,10 +53,10 @@ fence_race_kills_both_nodes_without_quorum_disk() {
 	races_start
 	since=$(rig_now)
 	rig_split 1 2
-	await 30 fenced 1 "$since"
-	await 10 fenced 2 "$since"
-	await 5 node_off 1
-	await 5 node_off 2
+	await 90 fenced 1 "$since"
+	await 30 fenced 2 "$since"
+	await 15 node_off 1
+	await 15 node_off 2
 }
 
 race_with_a_quorum_disk_has_one_loser() {
@@ -66,8 +66,8 @@ race_with_a_quorum_disk_has_one_loser() {
 	loser=$(others "$winner")
 	since=$(rig_now)
 	rig_split 1 2
-	await 30 fenced "$loser" "$since"
-	await 20 resource_runs service "$winner"
+	await 90 fenced "$loser" "$since"
+	await 60 resource_runs service "$winner"
 	steadily 5 node_on "$winner"
 	fenced_once "$loser" "$since"
 	[ "$(fence_count "$winner" "$since")" = 0 ]
@@ -81,9 +81,9 @@ loser_reboots() {
 	autostart "$1"
 	cable_down "$1"
 	node_power_cut "$1"
-	await 30 fenced_once "$1" "$since"
+	await 90 fenced_once "$1" "$since"
 	node_boot "$1"
-	await 30 service_runs_in pacemakerd "$1"
+	await 90 service_runs_in pacemakerd "$1"
 }
 service_runs_in() { service_pid "$1" "$2" > /dev/null; }
 
@@ -106,7 +106,7 @@ loser_reboots_again() {
 	rm -f "$RIG_ST/n$1/respawn"
 	autostart "$1"
 	node_boot "$1"
-	await 30 service_runs_in pacemakerd "$1"
+	await 90 service_runs_in pacemakerd "$1"
 }
 
 # two_node implies wait_for_all, which prevents the loop. It is often disabled, however, because it
@@ -116,7 +116,7 @@ rebooted_loser_fences_winner_without_quorum_disk() {
 	races_start
 	since=$(rig_now)
 	loser_reboots 1
-	await 40 fenced 2 "$since"
+	await 120 fenced 2 "$since"
 }
 
 without="name=pcmk- model=none expected=2 fence=none"

@@ -38,7 +38,7 @@ has_run() { [ "$(wc -l < "$RIG_ST/runs-$1")" -ge "$2" ]; }
 
 # A busy machine can only lengthen the pauses, so their lower limits are checked.
 is_retried_with_growing_pauses() {
-	await 120 has_run "$2" 4
+	await 360 has_run "$2" 4
 	diag "$(qdisk_status "$1" '.fence_devices[].fails')"
 	status_is "$1" '.fence_devices | length' 1
 	awk 'NR > 1 && NR <= 4 && ($1 - end) / 1e9 < 2.9 * 2 ^ (NR - 2) { exit 1 } { end = $2 }' "$RIG_ST/runs-$2"

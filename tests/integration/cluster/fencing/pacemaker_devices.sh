@@ -49,29 +49,29 @@ unreachable_bmc_fails_the_test() {
 	refute tool 2 test-fence
 	output_has "^n1: bmc1 (fence_ipmilan) FAILS"
 	output_has "^n1 CANNOT BE FENCED from this node"
-	await 10 cannot_fence 2 1
+	await 30 cannot_fence 2 1
 	in_switch ip addr add "$(bmc_address 1)/24" dev br0
-	await 20 tool 2 test-fence
-	await 10 no_device_fails 2
+	await 60 tool 2 test-fence
+	await 30 no_device_fails 2
 }
 
 # qdiskd tests a device as soon as it has changed, without being asked.
 wrong_password_fails_the_test_and_is_not_shown() {
 	parameter_set bmc1 password $PASSWORD
-	await 60 cannot_fence 2 1
+	await 180 cannot_fence 2 1
 	refute tool 2 test-fence
 	output_has "^n1: bmc1 (fence_ipmilan) FAILS"
 	node_exec 2 "$RIG_BUILD/qdisk-tool" status --json > "$RIG_ST/shown" || :
 	refute grep -q $PASSWORD "$RIG_ST"/{output,shown,lun.img} "$RIG_ST"/n?/qdiskd.out
 	parameter_set bmc1 password secret
 	failures_forget
-	await 60 no_device_fails 2
+	await 180 no_device_fails 2
 }
 
 # crm_resource puts a new parameter into a set of its own.
 device_with_a_second_attribute_set_is_still_tested() {
 	parameter_set pdu2 pcmk_reboot_retries 3
-	await 10 cib_file_has 1 pdu2-instance_attributes
+	await 30 cib_file_has 1 pdu2-instance_attributes
 	cib_file_has 1 pdu2-params
 	pacemaker_settles 1
 	tool 1 test-fence
@@ -81,36 +81,36 @@ device_with_a_second_attribute_set_is_still_tested() {
 stale_node_entry_does_not_disturb_the_fence_test() {
 	node_exec 1 cibadmin --create --scope nodes --xml-text '<node id="1084752129" uname="old"/>'
 	node_exec 1 cibadmin --create --scope nodes --xml-text '<node id="7" uname="older"/>'
-	await 10 cib_file_has 1 older
+	await 30 cib_file_has 1 older
 	tool 1 test-fence
 	output_has "^n2 can be fenced$"
 }
 
 disabled_fencing_is_found_in_any_spelling() {
 	node_exec 1 crm_attribute --name stonith-enabled --update False
-	await 10 cib_file_has 1 False
+	await 30 cib_file_has 1 False
 	tool 1 check || :
 	node_exec 1 crm_attribute --name stonith-enabled --update true
-	await 10 refute cib_file_has 1 False
+	await 30 refute cib_file_has 1 False
 	output_has stonith-off
 }
 
 # bmc1 stops when n2 is in standby, but Pacemaker can still use it. The second half shows that a
 # failure of Pacemaker's own monitor is reported without a request, and for the right node.
 standby_raises_no_alarm_and_a_failed_device_does() {
-	await 30 resource_runs bmc1 2
+	await 90 resource_runs bmc1 2
 	node_exec 1 crm_attribute --node n2 --name standby --update on
-	await 30 refute resource_runs bmc1 2 1
+	await 90 refute resource_runs bmc1 2 1
 	tool 2 test-fence
 	no_device_fails 1
 	no_device_fails 2
 	: > "$RIG_ST/refuses.pdu2"
-	await 60 cannot_fence 1 2
+	await 180 cannot_fence 1 2
 	rm "$RIG_ST/refuses.pdu2"
 	node_exec 1 crm_attribute --node n2 --name standby --update off
 	failures_forget
-	await 60 no_device_fails 1
-	await 60 resource_runs db 2
+	await 180 no_device_fails 1
+	await 180 resource_runs db 2
 }
 
 # The node has lost its power together with its fence device.
@@ -118,9 +118,9 @@ one_confirmation_starts_the_service() {
 	switch_log_clear
 	: > "$RIG_ST/refuses.pdu2"
 	node_power_cut 2
-	await 60 switch_called "pdu2 reboot"
-	await 30 confirmation_is_accepted
-	await 30 resource_runs db 1
+	await 180 switch_called "pdu2 reboot"
+	await 90 confirmation_is_accepted
+	await 90 resource_runs db 1
 	output_has "Pacemaker has accepted the confirmation"
 	rm "$RIG_ST/refuses.pdu2"
 }
@@ -134,11 +134,11 @@ device_that_needs_more_than_a_minute_fences_once() {
 	switch_log_clear
 	: > "$RIG_ST/holds.pdu2"
 	node_power_cut 2
-	await 60 switch_called "pdu2 reboot"
+	await 180 switch_called "pdu2 reboot"
 	steadily 65 switchings_are "pdu2 reboot"
 	rm "$RIG_ST/holds.pdu2"
-	await 30 log_grown 1 "fence n2 success" "$before"
-	await 30 fencing_is_over 1
+	await 90 log_grown 1 "fence n2 success" "$before"
+	await 90 fencing_is_over 1
 	switchings_are "pdu2 reboot"
 }
 

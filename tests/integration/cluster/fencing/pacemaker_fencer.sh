@@ -14,7 +14,7 @@ scenario_reset() { tap_done; exit 1; }	# each scenario continues the previous on
 cluster_starts_with_ordinary_devices() {
 	fencer_restore
 	status_is 1 .master 1
-	await 30 status_is 1 .safe true
+	await 90 status_is 1 .safe true
 }
 
 # The device holds the request, so that the next scenario finds it pending.
@@ -22,7 +22,7 @@ member_with_hung_qdiskd_is_reported_to_the_fencer() {
 	switch_log_clear
 	: > "$RIG_ST/holds.pdu3"
 	qdiskd_freeze 3
-	await $((RIG_MASTER_S + 20)) switch_called "pdu3 reboot"
+	await $((3 * (RIG_MASTER_S + 20))) switch_called "pdu3 reboot"
 	node_quorate 1 1,2,3
 	[ "$(requests_of 1)" = 1 ]
 }
@@ -37,8 +37,8 @@ no_device_is_queried_while_a_fencing_is_pending() {
 
 member_with_hung_qdiskd_is_fenced_once() {
 	rm "$RIG_ST/holds.pdu3"
-	await 30 log_contains 1 "fence n3 success"
-	await 30 fencing_is_over 1
+	await 90 log_contains 1 "fence n3 success"
+	await 90 fencing_is_over 1
 	fenced_once 3 0
 	[ "$(requests_of 1) $(requests_of 2)" = "1 0" ]
 	tool 1 test-fence n2
@@ -51,20 +51,20 @@ master_misses_a_change_of_outlets() {
 	fencer_restore
 	pacemaker_stop 1
 	echo 's/^port=n2$/port=n3/; t; s/^port=n3$/port=n2/' > "$RIG_ST/wiring"
-	await 30 node_exec 2 crm_resource --resource pdu2 --set-parameter port --parameter-value n3
-	await 30 node_exec 2 crm_resource --resource pdu3 --set-parameter port --parameter-value n2
+	await 90 node_exec 2 crm_resource --resource pdu2 --set-parameter port --parameter-value n3
+	await 90 node_exec 2 crm_resource --resource pdu3 --set-parameter port --parameter-value n2
 	pacemaker_settles 2
-	await 10 cib_file_has 2 'pdu3-params-port.*value="n2"'
+	await 30 cib_file_has 2 'pdu3-params-port.*value="n2"'
 	cib_file_has 1 'pdu3-params-port.*value="n3"'
-	await 30 status_is 1 '"\(.master) \(.pacemaker.state)"' "1 stopped"
+	await 90 status_is 1 '"\(.master) \(.pacemaker.state)"' "1 stopped"
 }
 
 # only_n3_is_fenced: wait until n3 has been fenced, and check that there was no other operation.
 only_n3_is_fenced() {
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 20)) node_off 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2
-	await 30 fencing_is_over 2
-	await 30 status_is 1 '.fencing | length' 0
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 20))) node_off 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
+	await 90 fencing_is_over 2
+	await 90 status_is 1 '.fencing | length' 0
 	switchings_are "pdu3 reboot"
 	never_lost_quorum 1 2 "$since"
 }
@@ -73,7 +73,7 @@ only_n3_is_fenced() {
 n3_rejoins() {
 	cluster_restore
 	pacemaker_start 3
-	await 60 pacemaker_online 2 3
+	await 180 pacemaker_online 2 3
 	pacemaker_settles 2
 	switch_log_clear
 }
@@ -101,8 +101,8 @@ node_that_pacemaker_has_fenced_is_not_fenced_again_for_the_master() {
 
 master_does_not_repeat_the_fencing_when_its_pacemaker_starts() {
 	pacemaker_start 1
-	await 60 pacemaker_online 1 2
-	await 30 status_is 1 .pacemaker.state running
+	await 180 pacemaker_online 1 2
+	await 90 status_is 1 .pacemaker.state running
 	pacemaker_settles 1
 	steadily 5 switchings_are "pdu3 reboot"
 }

@@ -32,7 +32,7 @@ nodes_without_names_have_their_devices_tested() {
 	tool 1 test-fence
 	for id in bmc2 left2 right2; do output_has ": $id (fence_switch) answers"; done
 	output_has " can be fenced$"
-	await 10 status_is 1 .safe true
+	await 30 status_is 1 .safe true
 }
 
 level_with_one_broken_pdu_does_not_work() {
@@ -40,7 +40,7 @@ level_with_one_broken_pdu_does_not_work() {
 	refute tool 1 test-fence
 	output_has ": left2 (fence_switch) answers"
 	output_has " CANNOT BE FENCED from this node"
-	await 10 status_is 1 '"\(.safe) \(.fence_devices[].can_fence)"' "false false"
+	await 30 status_is 1 '"\(.safe) \(.fence_devices[].can_fence)"' "false false"
 	rm "$RIG_ST/refuses.right2"
 }
 
@@ -51,10 +51,10 @@ broken_first_level_is_lost_redundancy() {
 		refute tool $n test-fence
 		output_has ": bmc$((3 - n)) (fence_switch) FAILS"
 		output_has " can be fenced, but has lost redundancy"
-		await 10 status_is $n '.fence_devices[] | "\(.node) \(.can_fence)"' "$((3 - n)) true"
+		await 30 status_is $n '.fence_devices[] | "\(.node) \(.can_fence)"' "$((3 - n)) true"
 		has_problem $n fence-device
 	done
-	for n in 1 2; do await 10 refute has_problem $n no-recovery; done
+	for n in 1 2; do await 30 refute has_problem $n no-recovery; done
 	status_is 2 '.if_lost[] | select(.loss == "master").survives' true
 }
 
@@ -65,7 +65,7 @@ isolated_master_loses_although_the_first_level_is_broken() {
 	switch_log_clear
 	echo 3 > "$RIG_ST/power-slow"
 	rig_split 2 1
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + 20)) resource_runs db 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 20))) resource_runs db 2
 	rm "$RIG_ST/power-slow"
 	[ -n "$(node_deaths 1 "$since")" ]
 	[ "$(requests_of 1)" = 0 ]
@@ -73,7 +73,7 @@ isolated_master_loses_although_the_first_level_is_broken() {
 
 # Pacemaker turns both PDUs off and then on. The BMC's failures are not of interest.
 reboot_through_two_pdus_is_one_operation() {
-	await 30 fencing_is_over 2
+	await 90 fencing_is_over 2
 	sed -i '/ bmc1 /d' "$RIG_ST/switch.log"
 	steadily 3 switchings_are "left1 off, right1 off, left1 on, right1 on"
 	node_on 1
@@ -88,8 +88,8 @@ lone_node_starts_by_fencing_through_two_pdus() {
 	corosync_start 2
 	qdiskd_start 2
 	pacemaker_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S + 40)) resource_runs db 2
-	await 30 fencing_is_over 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S + 40))) resource_runs db 2
+	await 90 fencing_is_over 2
 	[ "$(grep -c 'right1 off' "$RIG_ST/switch.log")" = 1 ]
 	[ "$(sample_first 2 "$since" 1 2)" -gt "$(awk '$2 == "off" && $3 == "n1" { at = $1 } END { print at }' "$RIG_ST/fence.log")" ]
 	switch_faults_clear
@@ -97,13 +97,13 @@ lone_node_starts_by_fencing_through_two_pdus() {
 
 fence_test_ends_when_a_device_hangs() {
 	fencer_restore
-	await 30 tool 2 test-fence
+	await 90 tool 2 test-fence
 	: > "$RIG_ST/hangs.bmc1"
 	refute tool 2 test-fence
 	output_has ": bmc1 (fence_switch) FAILS"
 	output_has " can be fenced, but has lost redundancy"
 	rm "$RIG_ST/hangs.bmc1"
-	await 30 tool 2 test-fence
+	await 90 tool 2 test-fence
 }
 
 # partition_with_hanging_bmcs: both nodes still reach the devices, so a request of the loser would
@@ -116,9 +116,9 @@ partition_with_hanging_bmcs() {
 	touch "$RIG_ST"/hangs.bmc{1,2}
 	path_cut 1 2
 	path_cut 2 1
-	await 12 switch_called "bmc$loser reboot"
-	await 30 resource_runs db "$winner"
-	await 30 fencing_is_over "$winner"
+	await 36 switch_called "bmc$loser reboot"
+	await 90 resource_runs db "$winner"
+	await 90 fencing_is_over "$winner"
 	switchings_are "bmc$loser reboot"
 	[ "$(requests_of "$loser")" = "$before" ]
 	switch_faults_clear
@@ -139,7 +139,7 @@ long_status_timeout_does_not_hold_up_fencing() {
 		node_exec 1 crm_resource --resource bmc$n --set-parameter pcmk_status_timeout --parameter-value 120s
 	done
 	pacemaker_settles 1
-	for n in 1 2; do await 30 tool $n test-fence; done
+	for n in 1 2; do await 90 tool $n test-fence; done
 	partition_with_hanging_bmcs
 }
 

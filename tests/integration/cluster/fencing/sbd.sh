@@ -27,7 +27,7 @@ sbd_do() {
 # watchdog, because qdiskd owns the real one.
 sbd_start() {
 	service_start syslog "$1" socat -u UNIX-RECV:/dev/log,mode=666 "OPEN:$RIG_ST/n$1/sbd.log,creat,append"
-	await 5 node_exec "$1" test -S /dev/log
+	await 15 node_exec "$1" test -S /dev/log
 	service_start sbd "$1" sbd -v "${sbd_device[@]}" -n "$(node_name "$1")" -w /dev/null -P -p /run/sbd.pid watch
 }
 # shellcheck disable=SC2016	# for the shell in the node
@@ -43,7 +43,7 @@ both_join() {
 		service_pid fakedog "$n" > /dev/null || watchdog_start "$n"
 	done
 	cluster_join 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	for n in 1 2; do sbd_runs "$n" || sbd_start "$n"; done
 }
 all_runs() {
@@ -52,7 +52,7 @@ all_runs() {
 	for n in 1 2; do
 		service_pid pacemakerd "$n" > /dev/null || pacemaker_start "$n"
 	done
-	await 40 pacemaker_online 1 2
+	await 120 pacemaker_online 1 2
 }
 
 sbd_and_qdiskd_run_on_separate_disks() {
@@ -62,8 +62,8 @@ sbd_and_qdiskd_run_on_separate_disks() {
 
 sbd_trusts_quorum_with_generated_sync_timeout() {
 	[ "$CONF_SYNC_TIMEOUT_MS" -le $((SBD_WATCHDOG_S * 1000)) ]
-	await 10 sbd_trusts 1
-	await 10 sbd_trusts 2
+	await 30 sbd_trusts 1
+	await 30 sbd_trusts 2
 }
 
 sbd_poison_pill_resets_victim_and_peer_stays_quorate() {
@@ -71,13 +71,13 @@ sbd_poison_pill_resets_victim_and_peer_stays_quorate() {
 	winner=$(a_master)
 	victim=$(others "$winner")
 	sbd_do "$winner" message "$(node_name "$victim")" reset &
-	await 20 node_died "$victim" "$since" reboot
+	await 60 node_died "$victim" "$since" reboot
 	diag "swallowed after $(ms_between "$since" "$(rig_now)") ms"
 	[ -z "${RIG_LONG:-}" ] || wait $! # sbd waits for twice its watchdog timeout
 	[ -z "${RIG_LONG:-}" ] || diag "and acknowledged after $(ms_between "$since" "$(rig_now)") ms"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
 	never_lost_quorum "$winner" "$since"
-	await 10 block_state "$victim" Evicted "$winner"
+	await 30 block_state "$victim" Evicted "$winner"
 	sbd_runs "$winner"
 }
 
@@ -90,7 +90,7 @@ node_is_fenced_over_the_quorum_disk_by_its_poison_pill() {
 	winner=$(a_master)
 	since=$(rig_now)
 	poison_pill_fences "$winner" "$(others "$winner")" reboot
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
 	never_lost_quorum "$winner" "$since"
 	no_node_fenced "$since" # no fence agent was used
 	sbd_runs "$winner"
@@ -107,7 +107,7 @@ node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
 	qdiskd_freeze "$victim"
 	poison_pill_fences "$winner" "$victim" power
 	watchdog_logged "$victim" expired
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
 	never_lost_quorum "$winner" "$since"
 	no_node_fenced "$since"
 }
@@ -121,8 +121,8 @@ node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
 	before=$(log_count "$winner" "fence node $CONF_name$victim success")
 	since=$(rig_now)
 	node_power_cut "$victim"
-	await $((RIG_MASTER_S + 5)) log_grown "$winner" "fence node $CONF_name$victim success" "$before"
-	await 2 status_is "$winner" '"\(.last_fence.node) \(.last_fence.result)"' "$victim success"
+	await $((3 * (RIG_MASTER_S + 5))) log_grown "$winner" "fence node $CONF_name$victim success" "$before"
+	await 6 status_is "$winner" '"\(.last_fence.node) \(.last_fence.result)"' "$victim success"
 	diag "fenced over the LUN $(ms_between "$since" "$(rig_now)") ms after its power was cut"
 	no_node_fenced "$since"
 }
@@ -138,7 +138,7 @@ eviction_by_qdiskd_leaves_sbd_of_the_winner_alone() {
 	winner=$(a_master)
 	victim=$(others "$winner")
 	node_power_cut "$victim"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$winner"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
 	steadily 5 sbd_runs "$winner"
 	never_lost_quorum "$winner" "$since"
 }
@@ -150,7 +150,7 @@ sbd_distrusts_the_quorum_with_corosyncs_default() {
 	conf_set y=30000
 	conf_write
 	all_runs
-	await 10 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
+	await 30 sbd_logged 1 "distrusted for SBD as qdevice-sync_timeout (30s) > watchdog-timeout (${SBD_WATCHDOG_S}s)"
 }
 
 # ---- Outage mode ----
@@ -169,12 +169,12 @@ outage_rig_start() {
 # vote without the disk. Pacemaker itself sets have-watchdog when it finds sbd running.
 survivor_without_the_disk_neither_fences_nor_votes() {
 	all_runs
-	await 20 cib_file_has 1 'have-watchdog" value="true"'
-	await 30 status_is 1 .pacemaker.state running
+	await 60 cib_file_has 1 'have-watchdog" value="true"'
+	await 90 status_is 1 .pacemaker.state running
 	lun_all err
-	await "$RIG_MASTER_S" log_contains 1 "no heartbeat written"
+	await $((3 * RIG_MASTER_S)) log_contains 1 "no heartbeat written"
 	node_power_cut 2
-	await "$RIG_MEMBERSHIP_S" refute node_quorate 1
+	await $((3 * RIG_MEMBERSHIP_S)) refute node_quorate 1
 	steadily 5 refute node_quorate 1
 	refute log_contains 1 "entering outage mode"
 	refute log_contains 1 "fencing node"

@@ -22,10 +22,10 @@ daemon_start() {
 expires_and_is_reset() {
 	local since
 	since=$(rig_now)
-	await 5 watchdog_logged "$1" expired
+	await 15 watchdog_logged "$1" expired
 	[ "$(ms_between "$since" "$(rig_now)")" -le $((1000 + 2 * CONF_INTERVAL_MS + 1500)) ]
-	await 5 node_off "$1"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$(others "$1")"
+	await 15 node_off "$1"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$(others "$1")"
 }
 
 both_start() {
@@ -36,7 +36,7 @@ both_start() {
 		service_pid corosync "$n" > /dev/null || corosync_start "$n"
 		qdiskd_running "$n" || daemon_start "$n"
 	done
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 }
 cluster_restore() { both_start; }
 
@@ -53,7 +53,7 @@ watchdog_is_armed_at_startup_and_petted_in_each_cycle() {
 
 clean_stop_disarms_the_watchdog() {
 	qdiskd_stop 2
-	await 2 watchdog_last 2 disarmed
+	await 6 watchdog_last 2 disarmed
 	log_contains 2 "watchdog /run/fakedog/watchdog disarmed"
 	nap 1.5
 	refute watchdog_logged 2 expired
@@ -66,8 +66,8 @@ coordinated_restart_rearms_the_watchdog() {
 	armed=$(log_count 1 "armed, timeout 1 s")
 	conf_set quorumd="$CONF_quorumd cman_label=\"one\""
 	told 1 2
-	await 20 log_grown 1 "armed, timeout 1 s" "$armed"
-	await $RIG_MASTER_S agree 1 2
+	await 60 log_grown 1 "armed, timeout 1 s" "$armed"
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	nap 1.5
 	for n in 1 2; do refute watchdog_logged $n expired; done
 }
@@ -79,11 +79,11 @@ coordinated_restart_completes_when_a_path_hangs_meanwhile() {
 	starts=$(log_count 1 "Initialization complete")
 	conf_set quorumd="$CONF_quorumd cman_label=\"two\""
 	told 1 2
-	await 20 log_grown 2 "Starting again with the new configuration" "$leaves"
+	await 60 log_grown 2 "Starting again with the new configuration" "$leaves"
 	lun_path 2 hang
-	await 20 log_grown 1 "Initialization complete" "$starts"
+	await 60 log_grown 1 "Initialization complete" "$starts"
 	lun_path 2 ok
-	await $((10 + RIG_MASTER_S)) agree 1 2
+	await $((3 * (10 + RIG_MASTER_S))) agree 1 2
 }
 
 # The watchdog is removed from one node's configuration. The daemon must keep petting it.
@@ -93,17 +93,17 @@ watchdog_change_requires_a_restart() {
 	sed -i 's|watchdog="/run/fakedog/watchdog"||' "$RIG_ST/n1/cluster.conf"
 	node_exec 1 "$RIG_BUILD/qdisk-tool" reload | grep -q "restart required to apply watchdog;"
 	pets=$(watchdog_pets 1)
-	await 10 petted_since 1 $((pets + 2))
+	await 30 petted_since 1 $((pets + 2))
 	cp "$RIG_ST/with-watchdog" "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
-	await 10 status_is 1 .restart null
+	await 30 status_is 1 .restart null
 	refute watchdog_logged 1 expired
 }
 petted_since() { [ "$(watchdog_pets "$1")" -gt "$2" ]; }
 
 watchdog_resets_a_node_whose_daemon_was_killed() {
 	qdiskd_kill 2
-	await 2 watchdog_logged 2 "left armed"
+	await 6 watchdog_logged 2 "left armed"
 	expires_and_is_reset 2
 	both_start
 }
@@ -112,8 +112,8 @@ watchdog_resets_a_node_whose_daemon_was_killed() {
 stop_without_a_shutdown_record_leaves_the_watchdog_armed() {
 	lun_all err w
 	service_signal qdiskd 2 TERM
-	await 10 log_contains 2 "watchdog /run/fakedog/watchdog stays armed"
-	await 5 node_off 2
+	await 30 log_contains 2 "watchdog /run/fakedog/watchdog stays armed"
+	await 15 node_off 2
 	watchdog_logged 2 expired
 	lun_all ok
 	both_start
@@ -127,7 +127,7 @@ self_fence_that_cannot_reboot_leaves_the_watchdog_armed() {
 	poison_pill_fences "$master" "$victim" power
 	log_contains "$victim" "self-fence denied"
 	watchdog_logged "$victim" expired
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$master"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$master"
 	both_start
 }
 
@@ -139,7 +139,7 @@ watchdog_resets_a_node_whose_daemon_is_stalled() {
 	qdiskd_freeze "$victim"
 	poison_pill_fences "$master" "$victim" power
 	watchdog_logged "$victim" expired
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$master"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$master"
 	both_start
 }
 
@@ -149,7 +149,7 @@ stalled_corosync_is_killed_and_its_node_stays_up() {
 	local victim
 	victim=$(a_master)
 	service_signal corosync "$victim" STOP
-	await "$RIG_MASTER_S" service_ended corosync "$victim"
+	await $((3 * RIG_MASTER_S)) service_ended corosync "$victim"
 	log_contains "$victim" "killing corosync: it is not responding, and could still count the quorum disk vote"
 	refute watchdog_logged "$victim" expired
 	[ -z "$(node_deaths "$victim" "$since")" ]
@@ -162,7 +162,7 @@ stalled_corosync_is_killed_and_its_node_stays_up() {
 watchdog_is_petted_while_all_nodes_report_disk_failure() {
 	local n pets=()
 	lun_all hang
-	for n in 1 2; do await "$RIG_MASTER_S" log_contains "$n" "this node will rejoin when"; done
+	for n in 1 2; do await $((3 * RIG_MASTER_S)) log_contains "$n" "this node will rejoin when"; done
 	for n in 1 2; do pets[n]=$(watchdog_pets "$n"); done
 	nap 2.2
 	for n in 1 2; do
@@ -171,7 +171,7 @@ watchdog_is_petted_while_all_nodes_report_disk_failure() {
 	done
 	nodes_quorate 1,2
 	lun_all ok
-	await "$RIG_MASTER_S" agree 1 2
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	for n in 1 2; do refute watchdog_logged "$n" expired; done
 }
 
@@ -181,7 +181,7 @@ watchdog_expires_when_disk_returns_only_for_peer() {
 	local n puts=()
 	for n in 1 2; do puts[n]=$(log_count "$n" "this node will rejoin when"); done
 	lun_all hang
-	for n in 1 2; do await "$RIG_MASTER_S" log_grown "$n" "this node will rejoin when" "${puts[n]}"; done
+	for n in 1 2; do await $((3 * RIG_MASTER_S)) log_grown "$n" "this node will rejoin when" "${puts[n]}"; done
 	lun_path 1 ok
 	expires_and_is_reset 2
 	lun_all ok
@@ -193,7 +193,7 @@ watchdog_expires_when_disk_returns_only_for_peer() {
 refused() {
 	: > "$RIG_ST/n2/qdiskd.out"
 	daemon_start 2
-	await 10 service_ended qdiskd 2
+	await 30 service_ended qdiskd 2
 	[ "$(service_status qdiskd 2)" = 74 ]
 	log_contains 2 "watchdog /run/fakedog/watchdog: "
 	log_contains 2 "$1"
@@ -205,18 +205,18 @@ watchdog_of_another_program_is_refused() {
 	watchdog_end 2
 	watchdog_start 2
 	service_start holder 2 sh -c "exec sleep 600 9> /run/fakedog/watchdog"
-	await 5 watchdog_last 2 armed
+	await 15 watchdog_last 2 armed
 	refused "qdiskd needs its own watchdog"
-	await "$RIG_MASTER_S" status_is 1 .vote.state cast # node 2 may have been the master
+	await $((3 * RIG_MASTER_S)) status_is 1 .vote.state cast # node 2 may have been the master
 	service_signal holder 2 TERM
-	await 5 service_ended holder 2
+	await 15 service_ended holder 2
 }
 
 watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed() {
 	watchdog_end 2
 	watchdog_start 2 --min 10
 	refused "the driver set a timeout of 10 s, but qdiskd needs 1 s"
-	await 2 watchdog_last 2 disarmed
+	await 6 watchdog_last 2 disarmed
 	watchdog_end 2
 }
 

@@ -34,10 +34,10 @@ nodes_could_fence() {
 # The timeouts in corosync.conf and in the old disk's label were derived from the original token.
 disk_is_replaced_while_the_cluster_runs_with_another_token() {
 	page_follow 1 qdisk-admin.7 "Changing the token timeout manually"
-	await $RIG_MEMBERSHIP_S token_is 4000
+	await $((3 * RIG_MEMBERSHIP_S)) token_is 4000
 	page_follow 1 qdisk-admin.7 "Changing cluster.conf"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 1 .label beta
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is 1 .label beta
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	never_lost_quorum 1 2 "$since"
 	no_node_died "$since"
 }

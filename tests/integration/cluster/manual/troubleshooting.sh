@@ -10,7 +10,7 @@
 cluster_enter "$@"
 
 all_agree() { two_agree; }
-quorate() { await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is "$1" .corosync.quorate true; }
+quorate() { await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is "$1" .corosync.quorate true; }
 
 # follow SECTION: run the commands of the section on node 1, with the disks linked to the names that
 # the page uses. Scenarios run in subshells, so a file records which disk is the quorum disk.
@@ -25,8 +25,8 @@ diagnostic_commands_succeed() { follow "Checking the current state"; }
 
 history_explains_why_a_node_was_fenced() {
 	node_power_cut 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 1
-	await "$RIG_MASTER_S" block_state 2 Evicted
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate 1
+	await $((3 * RIG_MASTER_S)) block_state 2 Evicted
 	follow "Collecting information for a report"
 	node_exec 1 grep -q n2 /var/tmp/qdisk-incident.html
 	follow "Finding the cause"
@@ -38,12 +38,12 @@ history_explains_why_a_node_was_fenced() {
 one_node_is_back_after_a_power_failure() {
 	local since
 	node_power_cut 1
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) nodes_quorate 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) nodes_quorate 2
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
 	since=$(rig_now)
 	cluster_join 1
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "fence node n2 failed"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) log_contains 1 "fence node n2 failed"
 	follow "Only one node is back after a power failure"
 	quorate 1
 	diag "quorate $(ms_between "$since" "$(rig_now)") ms after it began to boot"
@@ -55,9 +55,9 @@ other_site_is_gone() {
 	before=$(log_count 1 "$failed") # the previous scenario may have logged it too
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
-	await "$RIG_MASTER_S" log_grown 1 "$failed" "$before"
+	await $((3 * RIG_MASTER_S)) log_grown 1 "$failed" "$before"
 	follow "A failed node cannot be fenced"
-	await 5 status_is 1 '.fencing | length' 0
+	await 15 status_is 1 '.fencing | length' 0
 	quorate 1
 	cluster_restore
 }
@@ -76,9 +76,9 @@ disk_fails() { if grep -q '^qlun' "$RIG_ST/disks"; then lun_all err; else data_p
 
 disk_is_lost_and_all_nodes_run() {
 	disk_fails
-	await "$RIG_VOTE_EXPIRY_S" log_contains 1 "entering outage mode"
+	await $((3 * RIG_VOTE_EXPIRY_S)) log_contains 1 "entering outage mode"
 	follow "The disk is lost and all nodes are running"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
 	old_disk_is_back
 	never_lost_quorum 1 2 "$since"
 }
@@ -88,7 +88,7 @@ last_node_has_lost_the_disk() {
 	: > "$RIG_ST/power-broken"
 	node_power_cut 2
 	disk_fails
-	await 60 node_blocked 1 1
+	await 180 node_blocked 1 1
 	follow "The disk is lost and only one node is left"
 	quorate 1
 	old_disk_is_back

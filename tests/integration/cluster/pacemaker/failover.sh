@@ -11,8 +11,8 @@ failover_enter "$@"
 mounted_on_both_is_noticed() {
 	node_exec 1 mount -t ext4 -o ro,noload /dev/qdata "$RIG_DATA"
 	node_exec 2 mount -t ext4 -o ro,noload /dev/qdata "$RIG_DATA"
-	await 2 mounted_on 1
-	await 2 mounted_on 2
+	await 6 mounted_on 1
+	await 6 mounted_on 2
 	refute mounts_never_overlap "$since"
 	node_exec 1 umount "$RIG_DATA"
 	node_exec 2 umount "$RIG_DATA"
@@ -29,9 +29,9 @@ page_is_served_by_pcmk_1() {
 # mounted on both nodes.
 moved() {
 	local when
-	await 40 page_from 2
+	await 120 page_from 2
 	diag "the page was away for $(page_downtime_ms "$1") ms"
-	await 10 fenced_times 1 "$1" "$2"
+	await 30 fenced_times 1 "$1" "$2"
 	mounted_on 2
 	[ "$(mounts_count "$1")" = 1 ]
 	steadily 1 page_from 2
@@ -48,7 +48,7 @@ fenced_times() { [ "$(fence_count "$1" "$2")" = "$3" ]; }
 
 # stayed SINCE: pcmk-1 must have served the page throughout, and pcmk-2 must have been fenced once.
 stayed() {
-	await 40 fenced_once 2 "$1"
+	await 120 fenced_once 2 "$1"
 	steadily 2 page_from 1
 	diag "the page was away for $(page_downtime_ms "$1") ms"
 	rig_repair

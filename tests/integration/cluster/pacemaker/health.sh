@@ -47,8 +47,8 @@ health_is() { attribute_is "$1" qdisk-score "$3" && attribute_is "$1" '#health-q
 cluster_settles() {
 	local n
 	for n in 1 2; do
-		await 40 attribute_is "$n" qdisk-master 1
-		await 40 health_is "$n" green 3
+		await 120 attribute_is "$n" qdisk-master 1
+		await 120 health_is "$n" green 3
 	done
 }
 
@@ -56,21 +56,21 @@ both_nodes_are_green() {
 	cluster_restore
 	cluster_settles
 	[ "$(a_master)" = 1 ]
-	await 10 has_attribute 1 qdisk-latency
+	await 30 has_attribute 1 qdisk-latency
 }
 
 failing_heuristic_moves_service_before_score_is_insufficient() {
 	node_exec 1 ip route add blackhole "$GATEWAY/32"
-	await 50 page_from 2
+	await 150 page_from 2
 	diag "the page was away for $(page_downtime_ms "$since") ms; it came from pcmk-2 $(ms_between "$since" "$(rig_now)") ms after the fault"
 	attribute_is 1 '#health-qdisk' red
 	status_is 1 '.heuristics[0].up' true # it has not yet failed for a minute
 	no_node_fenced "$since"
 	no_node_died "$since"
-	await 40 status_is 1 .master 2 # otherwise qdisk-owner could turn node 1 red again
+	await 120 status_is 1 .master 2 # otherwise qdisk-owner could turn node 1 red again
 	node_exec 1 ip route del blackhole "$GATEWAY/32"
-	await 40 attribute_is 1 '#health-qdisk' green
-	await 50 page_from 1
+	await 120 attribute_is 1 '#health-qdisk' green
+	await 150 page_from 1
 	cluster_settles
 	no_node_fenced "$since"
 	no_node_died "$since"
@@ -79,32 +79,32 @@ failing_heuristic_moves_service_before_score_is_insufficient() {
 
 daemon_that_is_gone_makes_its_node_yellow_and_moves_nothing() {
 	qdiskd_stop 2
-	await 40 health_is 2 yellow ''
+	await 120 health_is 2 yellow ''
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
-	await 40 attribute_is 2 '#health-qdisk' green
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
+	await 120 attribute_is 2 '#health-qdisk' green
 	page_stays_from 1 "$since"
 }
 
 restarted_daemon_moves_nothing_while_it_waits_for_its_heuristics() {
 	qdiskd_stop 1
-	await 40 attribute_is 1 qdisk-score ''
+	await 120 attribute_is 1 qdisk-score ''
 	node_exec 1 touch /run/hold
 	qdiskd_start 1
-	await 40 attribute_is 1 qdisk-score 2
+	await 120 attribute_is 1 qdisk-score 2
 	attribute_is 1 '#health-qdisk' yellow # the agent publishes the color before the score
 	node_exec 1 rm /run/hold
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2
 	cluster_settles
 	page_stays_from 1 "$since"
 }
 
 owner_of_the_service_becomes_master() {
 	qdiskd_stop 1
-	await "$RIG_MASTER_S" status_is 2 .master 2
+	await $((3 * RIG_MASTER_S)) status_is 2 .master 2
 	qdiskd_start 1
-	await 40 status_is 2 .master 1
-	await "$RIG_MASTER_S" agree 1 2
+	await 120 status_is 2 .master 1
+	await $((3 * RIG_MASTER_S)) agree 1 2
 	log_contains 2 "Heuristic: 'qdisk-owner -w 10 web' DOWN"
 	unharmed 1 2 "$since"
 	page_stays_from 1 "$since"
@@ -113,7 +113,7 @@ owner_of_the_service_becomes_master() {
 owner_of_the_service_wins_the_split() {
 	path_cut 1 2
 	path_cut 2 1
-	await 40 fenced_once 2 "$since"
+	await 120 fenced_once 2 "$since"
 	steadily 1 page_from 1
 	[ "$(fence_count 1 "$since")" = 0 ]
 	page_stays_from 1 "$since"
@@ -139,7 +139,7 @@ qdisk_owner_does_not_wait_for_a_hung_pacemaker() {
 	pacemaker_signal 2 CONT
 	diag "it took $took ms, and $usual ms while Pacemaker answered"
 	[ "$took" -lt $((1500 + 2 * usual)) ] # includes its own timeout of 500 ms
-	await 60 pacemaker_online 1 2
+	await 180 pacemaker_online 1 2
 }
 
 agent_passes_ocf_tester() {

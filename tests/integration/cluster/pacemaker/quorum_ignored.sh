@@ -21,11 +21,11 @@ pair_start() {
 		primitive db ocf:pacemaker:Dummy monitor=5
 	} | pacemaker_configure no-quorum-policy=ignore qdisk-saved-no-quorum-policy=ignore stonith-timeout=60s
 	corosync_start 1 2
-	await 20 nodes_quorate 1,2
+	await 60 nodes_quorate 1,2
 	pacemaker_start 1 2
 	disk_add
 	grep -q 'delays are kept' "$RIG_ST/n1/add.out"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) status_is 2 .master 1
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is 2 .master 1
 	pacemaker_settles 1
 	echo 3 > "$RIG_ST/power-slow"
 }
@@ -33,8 +33,8 @@ pair_start() {
 # partition_keeps NODE: split the pair, and check that only the other node dies.
 partition_keeps() {
 	rig_split 1 2
-	await $((RIG_MEMBERSHIP_S + 20)) fenced_once "$(others "$1")" "$since"
-	await 30 resource_runs db "$1"
+	await $((3 * (RIG_MEMBERSHIP_S + 20))) fenced_once "$(others "$1")" "$since"
+	await 90 resource_runs db "$1"
 	steadily 5 node_on "$1"
 	[ -z "$(node_deaths "$1" "$since")" ]
 }

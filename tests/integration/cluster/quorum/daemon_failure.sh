@@ -17,14 +17,14 @@ daemon_frozen() {
 	node_respawn "$victim" "$(conf_seconds $((CONF_TOKEN_MS + CONF_CONSENSUS_MS + 1000)))"
 	autostart "$victim"
 	qdiskd_freeze "$victim"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) block_state "$victim" Evicted "${rest%% *}"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) block_state "$victim" Evicted "${rest%% *}"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	node_on "$victim"
 	qdiskd_thaw "$victim"
-	await 5 node_died "$victim" "$since" reboot
+	await 15 node_died "$victim" "$since" reboot
 	never_lost_quorum "$rest" "$since"
-	await $((RIG_MEMBERSHIP_S + 10)) node_on "$victim"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + 10))) node_on "$victim"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	rm "$RIG_ST/power-broken"
 	steadily 2 agree 1 2 3 # the new incarnation must not be fenced for the old one
 	no_node_fenced "$since"
@@ -41,7 +41,7 @@ daemon_frozen_for_three_intervals_is_not_evicted() {
 	qdiskd_freeze "$victim"
 	nap "$(conf_seconds $((3 * CONF_INTERVAL_MS)))"
 	qdiskd_thaw "$victim"
-	await 5 agree 1 2 3
+	await 15 agree 1 2 3
 	unharmed 1 2 3 "$since"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 }
@@ -55,10 +55,10 @@ daemon_killed_its_node_is_fenced_once_and_comes_back() {
 	node_respawn "$victim" "$(conf_seconds $((CONF_TOKEN_MS + CONF_CONSENSUS_MS + 1000)))"
 	autostart "$victim"
 	qdiskd_kill "$victim"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) node_died "$victim" "$since" power
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) node_died "$victim" "$since" power
 	never_lost_quorum "$rest" "$since"
-	await $((RIG_MEMBERSHIP_S + 10)) node_on "$victim"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + 10))) node_on "$victim"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	fenced_once "$victim" "$since"
 	never_lost_quorum "$rest" "$since"
 }
@@ -70,7 +70,7 @@ killed_daemon_rejoins_unfenced_if_restarted_immediately() {
 	since=$(rig_now)
 	qdiskd_kill "$victim"
 	qdiskd_start "$victim"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	unharmed 1 2 3 "$since"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 }

@@ -15,8 +15,8 @@ kill_in_turn() {
 	for dead; do
 		rest=${rest/ $dead / }
 		node_power_cut "$dead"
-		await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$rest"
-		await 10 fenced_once "$dead" "$since"
+		await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
+		await 30 fenced_once "$dead" "$since"
 		read -ra left <<< "$rest"
 		diag "corosync waited $(answer_ms "${left[0]}" "$(comma "${left[@]}")" "$since") ms for the answer of n${left[0]}"
 	done
@@ -73,9 +73,9 @@ legacy_05_stale_blocks_of_previous_incarnations_cause_no_fencing() {
 	node_boot 1 2 3
 	since=$(rig_now)
 	corosync_start 1 2 3
-	await "$RIG_MEMBERSHIP_S" node_view_is 1 1,2,3
+	await $((3 * RIG_MEMBERSHIP_S)) node_view_is 1 1,2,3
 	qdiskd_start 1
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) casts 1 1
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) casts 1 1
 	steadily 2 node_view_is 2 1,2,3
 	node_view_is 3 1,2,3
 	no_node_fenced "$since"

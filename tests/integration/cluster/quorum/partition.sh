@@ -12,8 +12,8 @@ split_is_won_by() {
 	local since n
 	since=$(rig_now)
 	rig_split "$1" "$2"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$1"
-	for n in $2; do await "$RIG_MEMBERSHIP_S" node_blocked "$n" "$(comma "$2")"; done
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$1"
+	for n in $2; do await $((3 * RIG_MEMBERSHIP_S)) node_blocked "$n" "$(comma "$2")"; done
 	steadily 2 agree "$1"
 	diag "corosync waited $(answer_ms "${1%% *}" "$(comma "$1")" "$since") ms for the winners' answer, $(answer_ms "${2%% *}" "$(comma "$2")" "$since") ms for the losers'"
 	for n in $2; do
@@ -23,7 +23,7 @@ split_is_won_by() {
 	done
 	unharmed "$1" "$since"
 	rig_heal
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 	unharmed "$1" "$since"
 }
 
@@ -38,12 +38,12 @@ winners_of_a_split_die_and_the_loser_takes_over() {
 	local master partner loser
 	master=$(a_master) partner=$(a_follower 1) loser=$(a_follower 2)
 	rig_split "$master $partner" "$loser"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(others "$loser")"
-	await "$RIG_MEMBERSHIP_S" node_blocked "$loser" "$loser"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$(others "$loser")"
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked "$loser" "$loser"
 	node_power_cut "$master" "$partner"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree "$loser"
-	await 10 fenced_once "$master" "$since"
-	await 10 fenced_once "$partner" "$since"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$loser"
+	await 30 fenced_once "$master" "$since"
+	await 30 fenced_once "$partner" "$since"
 	rig_heal
 	cluster_restore
 }

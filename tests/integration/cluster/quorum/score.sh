@@ -21,13 +21,13 @@ follower_withdraws_vote_only_while_score_is_insufficient() {
 	local victim
 	victim=$(a_follower 2)
 	unfit "$victim"
-	await 10 status_is "$victim" .vote.state withdrawn
+	await 30 status_is "$victim" .vote.state withdrawn
 	status_is "$victim" '"\(.score)/\(.score_max)"' 0/1
-	await 5 total_votes_are "$victim" 3
+	await 15 total_votes_are "$victim" 3
 	log_contains "$victim" "Score insufficient for master operation (0/1; required=1); downgrading"
 	total_votes_are "$(a_follower 1)" 5
 	fit "$victim"
-	await $((5 + RIG_MASTER_S)) agree 1 2 3
+	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 	unharmed 1 2 3 "$since"
 	node_on "$victim"
 }
@@ -36,10 +36,10 @@ master_with_insufficient_score_is_replaced() {
 	local old
 	old=$(a_master)
 	unfit "$old"
-	await $((5 + RIG_MASTER_S)) upgrade_casts "$old"
+	await $((3 * (5 + RIG_MASTER_S))) upgrade_casts "$old"
 	status_is "$old" .vote.state withdrawn
 	fit "$old"
-	await $((5 + RIG_MASTER_S)) agree 1 2 3
+	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 	[ "$(master_of 1)" != "$old" ]
 	unharmed 1 2 3 "$since"
 }
@@ -57,8 +57,8 @@ reboot_by_reload() {
 	conf_set quorumd="reboot=\"$1\""
 	conf_write
 	for n in 1 2 3; do service_signal qdiskd "$n" HUP; done
-	for n in 1 2 3; do await 5 log_grown "$n" "configuration reloaded" "${loaded[n]}"; done
-	await 5 agree 1 2 3
+	for n in 1 2 3; do await 15 log_grown "$n" "configuration reloaded" "${loaded[n]}"; done
+	await 15 agree 1 2 3
 }
 legacy_33_low_score_reboots_node_after_reload_enables_reboot() {
 	local since victim
@@ -66,8 +66,8 @@ legacy_33_low_score_reboots_node_after_reload_enables_reboot() {
 	victim=$(a_follower 2)
 	since=$(rig_now)
 	unfit "$victim"
-	await 10 node_died "$victim" "$since" reboot
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(others "$victim")"
+	await 30 node_died "$victim" "$since" reboot
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$(others "$victim")"
 	never_lost_quorum "$(others "$victim")" "$since"
 	cluster_restore
 }
@@ -78,11 +78,11 @@ legacy_33_low_score_spares_node_after_reload_disables_reboot() {
 	victim=$(a_follower 2)
 	since=$(rig_now)
 	unfit "$victim"
-	await 10 status_is "$victim" .vote.state withdrawn
+	await 30 status_is "$victim" .vote.state withdrawn
 	steadily 2 node_on "$victim"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	fit "$victim"
-	await $((5 + RIG_MASTER_S)) agree 1 2 3
+	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 }
 
 cluster_start 3 'quorumd=reboot="0"' \

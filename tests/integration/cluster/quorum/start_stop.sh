@@ -8,18 +8,18 @@ cluster_enter "$@"
 # A fresh quorum disk provides no votes until the other nodes have used it or are confirmed off.
 first_node_is_quorate_once_others_are_confirmed_off() {
 	corosync_start 1
-	await 10 node_blocked 1 1
+	await 30 node_blocked 1 1
 	qdiskd_start 1
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) log_contains 1 "the quorum disk is new"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) log_contains 1 "the quorum disk is new"
 	node_blocked 1 1
-	await "$RIG_MASTER_S" confirm_others_off 1
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1
+	await $((3 * RIG_MASTER_S)) confirm_others_off 1
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1
 }
 
 nodes_that_join_become_quorate_with_the_device_votes() {
 	corosync_start 2 3
 	qdiskd_start 2 3
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree 1 2 3
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2 3
 	[ "$(quorumtool_value 1 "Expected votes")" = 5 ]
 	[ "$(quorumtool_value 2 Quorum)" = 3 ]
 	has_device 3
@@ -47,7 +47,7 @@ master_stopped_cleanly_hands_over() {
 	old=$(a_master)
 	heir=$(a_follower 1)
 	qdiskd_stop "$old"
-	await "$RIG_MASTER_S" casts "$heir" "$heir"
+	await $((3 * RIG_MASTER_S)) casts "$heir" "$heir"
 	diag "new master $(ms_between "$since" "$(rig_now)") ms after the signal"
 	log_contains "$heir" "handed over by node n$old"
 	block_state "$old" None "$heir"
@@ -67,13 +67,13 @@ stop_after() {
 	qdiskd_start 3
 	nap "$1"
 	service_signal qdiskd 3 TERM
-	await 10 service_ended qdiskd 3
+	await 30 service_ended qdiskd 3
 	case $(service_status qdiskd 3) in
 	0) ;;
 	143) refute grep -q Initializing "$RIG_ST/n3/qdiskd.out" ;; # killed before it had set up its signal handling
 	*) diag "status $(service_status qdiskd 3) after $1 s"; return 1 ;;
 	esac
-	await 2 block_state 3 None
+	await 6 block_state 3 None
 }
 
 legacy_28_stop_at_any_instant_is_clean() {
@@ -110,19 +110,19 @@ legacy_14_signals_work_daemonized() {
 	local pid signal
 	for signal in TERM INT; do
 		node_exec 3 timeout 20 "$RIG_BUILD/qdiskd" -c /etc/cluster/cluster.conf
-		await 5 daemonized_pid > /dev/null
+		await 15 daemonized_pid > /dev/null
 		pid=$(daemonized_pid)
-		await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) agree 1 2 3
+		await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 		set_status_file 'status_file="/run/qdiskd.status"' "$pid"
-		await 5 node_exec 3 grep -qs "^Node ID: 3" /run/qdiskd.status
+		await 15 node_exec 3 grep -qs "^Node ID: 3" /run/qdiskd.status
 		set_status_file '' "$pid"
-		await 5 status_file_gone
+		await 15 status_file_gone
 		node_exec 3 kill -USR1 "$pid"
 		node_exec 3 kill -USR1 "$pid"
-		await 5 casts 3 "$(a_master)"
+		await 15 casts 3 "$(a_master)"
 		node_exec 3 kill -$signal "$pid"
-		await 5 daemonized_gone "$pid"
-		await 2 block_state 3 None
+		await 15 daemonized_gone "$pid"
+		await 6 block_state 3 None
 	done
 }
 
@@ -135,7 +135,7 @@ daemonized_start_closes_inherited_descriptors() {
 	node_exec 3 "$RIG_BUILD/qdiskd" -c /etc/cluster/cluster.conf 2>&1 3>&1 | timeout 60 cat
 	pid=$(daemonized_pid)
 	node_exec 3 kill "$pid"
-	await 30 daemonized_gone "$pid"
+	await 90 daemonized_gone "$pid"
 }
 
 # Send signals continuously, from the start of main() until well after the first heartbeat.

@@ -11,7 +11,7 @@ all_agree() { two_agree; }
 two_nodes_without_votes_and_heuristics_run_master_wins() {
 	corosync_start 1 2
 	qdiskd_start 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
 	[ "$(quorumtool_value 1 "Expected votes")" = 3 ]
 	log_contains 1 "Enabling master-wins mode for simple two-node cluster"
 }
@@ -28,7 +28,7 @@ shutdown_and_start_are_written_durably() {
 	[ "$(flushes)" -gt "$before" ]
 	before=$(flushes)
 	qdiskd_start "$follower"
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
 	[ "$(flushes)" -gt "$before" ]
 }
 
@@ -36,11 +36,11 @@ split_is_won_by_the_master() {
 	local m
 	m=$(master_of 1)
 	rig_split 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$m"
-	await "$RIG_MEMBERSHIP_S" node_blocked "$(others "$m")"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$m"
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked "$(others "$m")"
 	never_lost_quorum "$m" "$since"
 	rig_heal
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree
 	no_node_fenced "$since"
 }
 
@@ -48,8 +48,8 @@ follower_killed_the_master_stays_quorate() {
 	local m
 	m=$(master_of 1)
 	node_power_cut "$(others "$m")"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$m"
-	await 10 fenced_once "$(others "$m")" "$since"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$m"
+	await 30 fenced_once "$(others "$m")" "$since"
 	never_lost_quorum "$m" "$since"
 	cluster_restore
 }
@@ -58,8 +58,8 @@ master_killed_the_other_takes_over() {
 	local m
 	m=$(master_of 1)
 	node_power_cut "$m"
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) agree "$(others "$m")"
-	await 10 fenced_once "$m" "$since"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$(others "$m")"
+	await 30 fenced_once "$m" "$since"
 	diag "lost quorum $(quorum_losses "$(others "$m")" "$since") times"
 	cluster_restore
 }

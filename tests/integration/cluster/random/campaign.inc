@@ -74,7 +74,7 @@ campaign_end() {
 	mark "clean stop of all"
 	for n in $(all_nodes); do fault_begin leave "$n"; done
 	for n in $(all_nodes); do
-		await 10 daemon_stopped "$n" || campaign_fails "the daemon of n$n does not stop" || return 1
+		await 30 daemon_stopped "$n" || campaign_fails "the daemon of n$n does not stop" || return 1
 	done
 	storm_judge
 }

@@ -44,12 +44,12 @@ voter_that_ignores_the_split_is_found() {
 	local pid
 	service_hold qdiskd 3
 	service_signal qdiskd 3 TERM
-	await 10 daemon_stopped 3 || return 1
+	await 30 daemon_stopped 3 || return 1
 	mkfifo "$RIG_ST/voter"
 	node_exec 3 "$BARE_CLIENT" 3 /dev/null "$CONF_label" <> "$RIG_ST/voter" > /dev/null 2>&1 &
 	pid=$!
 	printf 'register\ncast 1\n' > "$RIG_ST/voter"
-	await 10 total_votes_are 3 5 || return 1
+	await 30 total_votes_are 3 5 || return 1
 	storm_of "0 split 1,2/3 9000" # a membership change takes 3.3 s, or more on a busy machine
 	kill $pid
 	is_found "no-split-brain violated: n* {1,2} and n* {3}*" && violation_is_in_the_timeline
@@ -71,7 +71,7 @@ storm_after() { [ "$(storms)" -gt "$1" ]; }
 crash_is_found() {
 	local before
 	before=$(storms)
-	{ await 30 storm_after "$before" && service_signal qdiskd 2 ABRT; } &
+	{ await 90 storm_after "$before" && service_signal qdiskd 2 ABRT; } &
 	storm_of "0 split 1,2,3 3000"
 	is_found "n2: qdiskd ended with status 134"
 }

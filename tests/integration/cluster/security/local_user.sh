@@ -15,12 +15,12 @@ user_begin() {
 	shift 2
 	: > "$RIG_ST/n$n/user.out"
 	node_exec "$n" setpriv --reuid 65534 --regid "$group" --clear-groups "$@" > "$RIG_ST/n$n/user.out" 2>&1 < /dev/null &
-	await 60 grep -q '^ready$' "$RIG_ST/n$n/user.out" || { sed 's/^/# user: /' "$RIG_ST/n$n/user.out"; return 1; }
+	await 180 grep -q '^ready$' "$RIG_ST/n$n/user.out" || { sed 's/^/# user: /' "$RIG_ST/n$n/user.out"; return 1; }
 }
 user_gone() { refute node_exec "$1" pgrep -u 65534 > /dev/null; }
 user_end() {
 	node_exec "$1" pkill -KILL -u 65534
-	await 30 user_gone "$1"
+	await 90 user_gone "$1"
 }
 
 # While corosync is not running, any user can bind the names of its sockets. Such a server must not
@@ -38,7 +38,7 @@ all_agree() { two_agree; }
 cluster_starts() {
 	corosync_start 1 2
 	qdiskd_start 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree
 }
 
 # A user can lock any readable file. That must block neither qdiskd's startup nor a heuristic.
@@ -52,7 +52,7 @@ locks_of_a_user_block_neither_startup_nor_heuristic() {
 		[[ $locked == *" /run/qdiskd "* && $locked == *" /sys/class/block/$1 "* ]] && echo ready
 		exec sleep 600' bash "${RIG_LOOP##*/}"
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
 	node_exec 2 "$HEURISTICS/qdisk-san" -w 30 "$RIG_LOOP"
 	user_end 2
 }
@@ -70,7 +70,7 @@ files_of_a_user_do_not_block_startup() {
 		echo ready'
 	first=$(head -n 1 "$RIG_ST/n2/user.out")
 	qdiskd_start 2
-	await $((RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree && started=$(service_pid qdiskd 2)
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree && started=$(service_pid qdiskd 2)
 	node_exec 2 find /dev/shm /tmp -ignore_readdir_race -maxdepth 1 -user 65534 -name '*-blackbox-*' -delete
 	[ "$started" -gt "$first" ]
 	[ "$started" -lt "$((first + 1000))" ]
@@ -87,7 +87,7 @@ busy() { [ "$(busiest "$1" | cut -d ' ' -f 2)" -gt 300 ]; }
 
 status_requests_are_served_without_realtime_priority() {
 	for _ in 1 2 3 4 5 6; do user_begin 2 65534 "$LOCAL_USER" ask /run/qdiskd/status.sock; done
-	await 120 busy 2
+	await 360 busy 2
 	[ "$(busiest 2 | cut -d ' ' -f 1)" = 0 ]	# SCHED_OTHER
 	[ "$(qdisk_status 2 .node_id)" = 2 ]
 	user_end 2
@@ -106,7 +106,7 @@ user_sends() { printf %s "$3" | as_user "$1" socat -t 20 - "UNIX-CONNECT:/run/qd
 
 descriptors_from_a_user_block_neither_socket() {
 	user_begin 1 65534 "$LOCAL_USER" linger /run/qdiskd/status.sock
-	await 3 user_status_is 1 .node_id 1
+	await 9 user_status_is 1 .node_id 1
 	node_exec 1 "$RIG_BUILD/fence_qdisk" -o monitor
 	user_end 1
 }
@@ -162,8 +162,8 @@ secrets_in_the_configuration_are_shown_only_to_root() {
 	# The reason for rejecting a file quotes the file.
 	sed -i 's/<heuristic /&tko="s3cret" /' "$RIG_ST/n1/cluster.conf"
 	refute node_exec 1 "$RIG_BUILD/qdisk-tool" reload 2> "$RIG_ST/output"
-	await 5 status_is 1 '.config_rejected | tostring | contains("s3cret")' true
-	await 5 user_status_is 1 '.config_rejected != null' true
+	await 15 status_is 1 '.config_rejected | tostring | contains("s3cret")' true
+	await 15 user_status_is 1 '.config_rejected != null' true
 	no_secret_in as_user 1 "$RIG_BUILD/qdisk-tool" status --json
 	sed -i 's/tko="s3cret" //' "$RIG_ST/n1/cluster.conf"
 	node_exec 1 "$RIG_BUILD/qdisk-tool" reload

@@ -56,8 +56,8 @@ probe_value() { status_value 1 /run/probe.status "$1"; }
 cluster_starts() {
 	corosync_start 1 2
 	qdiskd_start 1 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S)) two_agree
-	await 5 status_is 1 '"\(.score)/\(.score_max)"' 10/11	# all but the sleeper
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree
+	await 15 status_is 1 '"\(.score)/\(.score_max)"' 10/11	# all but the sleeper
 }
 
 the_daemon_keeps_five_capabilities_in_each_thread() {
@@ -76,7 +76,7 @@ daemon_descriptors_are_close_on_exec() {
 }
 
 heuristics_have_all_capabilities_of_root() {
-	await 5 node_exec 1 test -e /run/probe.status
+	await 15 node_exec 1 test -e /run/probe.status
 	[ "$(probe_value CapEff)" = "$(status_value 1 /proc/1/status CapBnd)" ]
 	[ "$(probe_value NoNewPrivs)" = 0 ]
 	[ "$(probe_value SigBlk)" = 0000000000000000 ]
@@ -96,9 +96,9 @@ sleeper_gone() { node_exec 1 test ! -e "/proc/$(cat "$RIG_ST/sleeper")"; }
 
 # This needs CAP_KILL.
 an_overdue_script_of_another_user_is_killed() {
-	await 10 log_contains 1 "sleeper' DOWN - Exceeded timeout"
-	await 5 sleeper_found
-	await 4 sleeper_gone
+	await 30 log_contains 1 "sleeper' DOWN - Exceeded timeout"
+	await 15 sleeper_found
+	await 12 sleeper_gone
 }
 
 files_are_writable_by_root_alone() {
@@ -107,7 +107,7 @@ files_are_writable_by_root_alone() {
 	[ "$(node_exec 1 stat -c %a%U /run/qdiskd/control.sock)" = 600root ]
 	[ "$(node_exec 1 stat -c %a%U /run/qdiskd.pid)" = 644root ]
 	service_signal qdiskd 1 USR2
-	await 5 node_exec 1 test -s /run/qdiskd/blackbox
+	await 15 node_exec 1 test -s /run/qdiskd/blackbox
 	[ -z "$(node_exec 1 find /run/qdiskd /run/qdiskd.pid /var/lib/qlog -type f -perm /022)" ]
 }
 
@@ -116,27 +116,27 @@ a_reload_opens_a_log_of_another_user() {
 	node_exec 1 sh -c 'mv /var/lib/qlog/q.log /var/lib/qlog/old; install -o nobody -m 600 /dev/null /var/lib/qlog/q.log'
 	sed -i 's/<quorumd /&reboot="0" /' "$RIG_ST/n1/cluster.conf"
 	service_signal qdiskd 1 HUP
-	await 20 log_file_contains 1 "configuration reloaded"
+	await 60 log_file_contains 1 "configuration reloaded"
 	node_exec 1 chrt -p "$(daemon 1)" | grep -q 'priority: 99$'
 	refute log_contains 1 "cannot lock memory"
 	refute log_contains 1 "cannot set real-time priority"
-	await $RIG_MASTER_S two_agree
+	await $((3 * RIG_MASTER_S)) two_agree
 }
 
 corosync_comes_back_and_is_connected_again() {
 	corosync_kill 2
-	await 5 status_is 2 .corosync.connected false
+	await 15 status_is 2 .corosync.connected false
 	corosync_start 2
-	await $((RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S)) two_agree
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
 	# The next scenario needs a running node, because only such a node can be downgraded.
-	await $RIG_MASTER_S status_is 2 '.state == "running" or .state == "master"' true
+	await $((3 * RIG_MASTER_S)) status_is 2 '.state == "running" or .state == "master"' true
 	threads_have 2 CapEff $KEPT
 }
 
 # This needs CAP_SYS_BOOT.
 daemon_can_still_reboot_node_with_insufficient_score() {
 	node_exec 2 touch /run/unfit
-	await 10 node_died 2 "$since" reboot
+	await 30 node_died 2 "$since" reboot
 }
 
 cluster_start 2 votes=1 heuristics="
