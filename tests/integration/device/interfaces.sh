@@ -26,7 +26,7 @@ export LC_ALL=C QDISK_REBOOT=deny QDISK_LIBEXECDIR=$build PATH=$build:$PATH
 dir=$(mktemp -d) && cd "$dir" || exit 99
 daemons=()
 trap 'kill "${daemons[@]}"; rm -rf "$dir"' EXIT
-states=(well ill blocked)
+states=(well ill blocked detailed failing)
 for state in "${states[@]}"; do
 	"$build/tests/device/status_daemon" "$dir/$state" "$state" &
 	daemons+=($!)

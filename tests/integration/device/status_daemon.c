@@ -6,8 +6,11 @@
  *   status_daemon SOCKET ill       quorate but with many problems; counters grow with each reply
  *   status_daemon SOCKET blocked   no quorum
  *   status_daemon SOCKET doomed    no quorum, and a node is about to be fenced
+ *   status_daemon SOCKET detailed  the optional members of the status that need a working disk
+ *   status_daemon SOCKET failing   those that describe a failing disk and a failing fence device
  *   status_daemon SOCKET file PATH whatever this file contains at the time of the request
  */
+#include <errno.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
@@ -45,6 +48,26 @@ static void add_problems(struct status_snapshot *s)
 	s->vote = QD_VOTE_WITHDRAWN;
 	s->latencies.read.p99_us = 150000;
 	snapshot_fences();
+}
+
+static void add_details(struct status_snapshot *s)
+{
+	s->pacemaker.state = SURVEY_RUNNING;
+	s->pacemaker.cluster.nodes = (struct pacemaker_nodes){ .online = 3, .serving = 1 };
+	s->delays.node_ms = 7000;
+	s->has_guests = true;
+	s->node[1].device_ms = 300;
+	s->fence_node = 2;
+	s->maintenance_s = 600;
+	(void)snprintf(s->maintenance_reason, sizeof(s->maintenance_reason), "SAN work");
+	(void)snprintf(s->restart, sizeof(s->restart), "interval");
+}
+
+static void add_failures(struct status_snapshot *s)
+{
+	s->failing = (struct status_failing){ .error = EIO, .since_ms = NOW_MS - 1000 };
+	s->node[1].fencing = (struct status_fencing){ .state = STATUS_FENCING_WAITS, .tries = 1 };
+	(void)snprintf(s->node[1].device, sizeof(s->node[1].device), "no answer");
 }
 
 /* Advance the event counters, so that alerts on their rates fire. */
@@ -93,6 +116,10 @@ int main(int argc, char **argv)
 	two_nodes(&snapshot);
 	if (unhealthy)
 		add_problems(&snapshot);
+	if (strcmp(argv[2], "detailed") == 0)
+		add_details(&snapshot);
+	if (strcmp(argv[2], "failing") == 0)
+		add_failures(&snapshot);
 	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0 && !doomed;
 	if (doomed)
 		snapshot.node[1].timer =
