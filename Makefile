@@ -209,10 +209,11 @@ endef
 # Benchmarks against other quorum solutions. Finished results are kept in build/bench and are not
 # measured again; remove that directory to start over. BENCH=quick always starts over.
 .PHONY: bench
-bench: all $(rig_programs:%=$T/rig/%)
+bench:
+	$(Q)tests/lib/tools/packages.sh $(if $(filter main,$(BENCH)),--bench,--rig)
+	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(call parts,bench,$(BENCH))
 define bench_main
-	$(Q)tests/lib/tools/packages.sh --bench
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh 7 power fast cable pause cost
 	$(Q)tests/bench/report.sh $B/bench tests/bench
 endef
@@ -266,7 +267,7 @@ define lint_workflow
 endef
 # Build the programs with the compiler version and the C library of RHEL 9. This needs micromamba.
 define lint_el9
-	$(Q)tests/lib/tools/packages.sh --demo
+	$(Q)tests/lib/tools/packages.sh --lint
 	$(Q)tests/system/machines/el9.sh
 endef
 sanitized := SANITIZE=address,undefined CFLAGS='-O1 -g1'

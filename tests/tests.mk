@@ -155,6 +155,7 @@ endif
 .PHONY: check check-all
 check:
 	$(if $(TESTS),,$(Q)tests/lib/tools/packages.sh)
+	$(if $(filter device cluster tests/integration/%,$(TESTS)),$(Q)tests/lib/tools/packages.sh --rig)
 	$(if $(strip $(selected_needs)),$(Q)$(build) $(sort $(selected_needs)))
 	$(if $(filter fuzz,$(TESTS)),$(Q)$(build) tests FUZZ=1)
 	$(Q)$(if $(COVERAGE),tests/lib/tools/coverage $B) $(selected_run)
@@ -203,8 +204,9 @@ check-debian13:
 
 # Try the source archive on two bare Debian 13 machines, as a new user would.
 .PHONY: check-release
-check-release: dist
+check-release:
 	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(submake) dist
 	$(Q)$(as_root) TESTS_TELL=1 $(run) -t 3600 tests/system/machines/release.sh
 
 # Check that a service survives every fault that it survives without a quorum disk. See
@@ -220,8 +222,9 @@ service:
 # delay, and uses the processor time that the other two scripts leave. Do not run more at a time: a
 # node that gets too little processor time misses Pacemaker's timeouts and is fenced.
 .PHONY: soak-vm
-soak-vm: all $(helpers)
+soak-vm:
 	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(build) all $(helpers)
 	$(Q)$(as_root) BUILD=$(CURDIR)/$B tests/system/vm/image.sh debian >$B/vm.log 2>&1 || { tail $B/vm.log; exit 1; }
 	$(Q)$(as_root) RIG_LONG=1 TESTS_TELL=1 BUILD=$(CURDIR)/$B tests/lib/tools/run -t 7000 -j 3 $(check_vm) $(check_storage)
 
@@ -231,6 +234,7 @@ SECONDS ?= 180
 ROUNDS ?= 10
 .PHONY: soak
 soak:
+	$(if $(filter-out model sim,$(or $(SOAK),all)),$(Q)tests/lib/tools/packages.sh --rig)
 	$(if $(SOAK),$(call parts,soak,$(SOAK)),$(whole_soak))
 define whole_soak
 	$(Q)$(submake) check TESTS=mutants

@@ -1,9 +1,13 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
-# Install the Debian packages that a make target needs and that are missing, and print their names
-# and size. Except with --build, their services are neither started nor enabled.
+# Check that this system can run a make target, and install the packages that it lacks.
 #
-#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html]
+# For a target that runs test clusters, the script first checks for root, namespaces and loop devices.
+# On Debian and its derivatives, it then installs the missing packages and prints their names and size.
+# Except with --build, their services are neither started nor enabled. On other systems, it only names
+# the missing programs and libraries, and fails if there are any.
+#
+#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html | --rig]
 #
 #	--demo      for `make demo`: a compiler, libraries and corosync
 #	(none)      for `make check`
@@ -14,24 +18,29 @@
 #	--deb       for `make deb`
 #	--html      for `make html`
 #	--machines  for the host side of `make check-debian13`
+#	--rig       only check for root, namespaces and loop devices
 #	--build     for building on a real cluster node. Services are not started, but corosync
 #		    stays enabled at boot, as its package sets it up.
 #
-# The script uses sudo if necessary. If nothing is missing, it needs neither root nor a network.
+# The script uses sudo if necessary. If nothing is missing, it needs no network, and it needs root only
+# for a target that runs test clusters.
 set -eu
+PATH=$PATH:/usr/sbin:/sbin
+as_root=$(dirname "$0")/root
+
+# ---- The packages. A|B stands for the first of these that the release has. ----
 
 build="gcc libc6-dev make pkg-config libaio-dev libxml2-dev libqb-dev libblkid-dev
 zlib1g-dev libcorosync-common-dev libvotequorum-dev libcmap-dev libcfg-dev
 libcpg-dev libquorum-dev libjson-c-dev libssl-dev pacemaker-dev corosync"
 demo="$build iproute2 procps util-linux mount tini socat jq"
-test="$demo libcmocka-dev libfuse3-dev libxml2-utils iputils-ping psmisc kmod strace valgrind
-e2fsprogs bsdextrautils mandoc patch pacemaker pacemaker-cli-utils resource-agents fence-agents
+# Ubuntu splits the agents into -base and -extra. The package fence-agents comes last, because since
+# Debian 13 it pulls in every agent, the SDKs of all clouds, and multipathd, which it enables.
+agents="resource-agents|resource-agents-base resource-agents|resource-agents-extra
+fence-agents-ipmilan|fence-agents-base|fence-agents fence-agents-dummy|fence-agents-extra|fence-agents"
+test="$demo $agents libcmocka-dev libfuse3-dev libxml2-utils iputils-ping psmisc kmod strace valgrind
+e2fsprogs bsdextrautils mandoc patch pacemaker pacemaker-cli-utils
 ipmitool openipmi sbd busybox nftables logrotate clang libclang-rt-dev qemu-system-x86 cpio"
-
-# Since Debian 13, fence-agents pulls in every agent, the SDKs of all clouds, and multipathd, which
-# it enables. Install only the packages of the individual agents there.
-grep -q '^VERSION_ID="1[0-2]"' /etc/os-release ||
-	test=$(echo "$test" | sed 's/fence-agents/fence-agents-ipmilan fence-agents-dummy/')
 
 # `make dist` needs git only in a clone.
 git=
@@ -42,6 +51,7 @@ case ${1:-} in
 --deb) want="$build build-essential debhelper libcmocka-dev $git" ;;
 --machines) want="$git mmdebstrap iproute2 util-linux mount" ;;
 --html) want=mandoc ;;
+--rig) want= ;;
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
 --lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
@@ -50,14 +60,147 @@ case ${1:-} in
 *) want=$test ;;
 esac
 
+fail() {
+	printf '%s\n' "$@" >&2
+	exit 1
+}
+
+# ---- Root, namespaces and loop devices ----
+
+# rig_fail PROBLEM REMEDY...
+rig_fail() {
+	problem=$1
+	shift
+	fail "The test clusters need $problem." "$@" "The unit tests do not need this: make check TESTS=unit"
+}
+
+namespaces_check() {
+	error=$(unshare --pid --mount --net --uts --ipc --fork --mount-proc true 2>&1) ||
+		rig_fail "namespaces, which cannot be created here ($error)" \
+			"Use a virtual machine, or start the container with --privileged."
+}
+
+loop_check() {
+	image=$(mktemp)
+	truncate -s 1M "$image"
+	# Another process may take the same free device.
+	for _ in 1 2 3; do
+		if answer=$(losetup --find --show "$image" 2>&1); then
+			rm "$image"
+			losetup -d "$(echo "$answer" | tail -n 1)"
+			return
+		fi
+	done
+	rm "$image"
+	rig_fail "loop devices, which cannot be set up here ($answer)" \
+		"Run 'modprobe loop' as root. For a container, do that on its host, and start the container" \
+		"with --privileged -v /dev:/dev. Otherwise use a virtual machine."
+}
+
+rig_check() {
+	if [ "$(id -u)" != 0 ]; then
+		command -v sudo > /dev/null || rig_fail "root, and sudo is not installed" "Run the command as root."
+		"$as_root" true || rig_fail "root, which sudo has not granted" "Run the command as root."
+		"$as_root" "$0" --rig
+		return
+	fi
+	# If one of these programs is missing, it is among the packages that are handled next.
+	! command -v unshare > /dev/null || namespaces_check
+	! command -v losetup > /dev/null || loop_check
+}
+
+case ${1:-} in
+--build | --deb | --html | --lint) ;;
+*) rig_check ;;
+esac
+
+# ---- Other distributions ----
+
+# contents PACKAGE: print what stands for the package on any system: a program, a file, or the NAME.pc
+# of a library. Nothing stands for a package that only supplements another.
+contents() {
+	case $1 in
+	libc6-dev) echo /usr/include/stdio.h ;;
+	libaio-dev) echo /usr/include/libaio.h ;;
+	libxml2-dev) echo libxml-2.0.pc ;;
+	zlib1g-dev) echo zlib.pc ;;
+	libssl-dev) echo libcrypto.pc ;;
+	libcorosync-common-dev) echo libcorosync_common.pc ;;
+	pacemaker-dev) echo pacemaker-fencing.pc ;;
+	libblkid-dev | libjson-c-dev | libcmocka-dev | libfuse3-dev) echo "$1" | sed 's/^lib//; s/-dev$/.pc/' ;;
+	libclang-rt-dev | libc6-dev-s390x-cross) ;;
+	lib*-dev) echo "${1%-dev}.pc" ;;
+	iproute2) echo ip ;;
+	procps) echo ps ;;
+	util-linux) echo unshare nsenter setpriv ;;
+	mount) echo mount losetup ;;
+	libxml2-utils) echo xmllint ;;
+	iputils-ping) echo ping ;;
+	psmisc) echo fuser ;;
+	e2fsprogs) echo mkfs.ext4 ;;
+	bsdextrautils) echo col ;;
+	pacemaker) echo pacemakerd ;;
+	pacemaker-cli-utils) echo crm_mon ;;
+	resource-agents*) echo /usr/lib/ocf/resource.d/heartbeat/IPaddr2 ;;
+	fence-agents-ipmilan*) echo fence_ipmilan ;;
+	fence-agents-dummy*) echo fence_dummy ;;
+	openipmi) echo ipmi_sim ;;
+	nftables) echo nft ;;
+	qemu-system-x86) echo qemu-system-x86_64 ;;
+	qemu-user) echo qemu-s390x ;;
+	gcc-s390x-linux-gnu) echo s390x-linux-gnu-gcc ;;
+	prometheus) echo promtool ;;
+	llvm) echo llvm-cov ;;
+	acl) echo setfacl ;;
+	systemd) echo systemctl ;;
+	tgt) echo tgtd ;;
+	rpm) echo rpmbuild ;;
+	*) echo "$1" ;;
+	esac
+}
+
+is_present() {
+	case $1 in
+	/*) [ -e "$1" ] ;;
+	*.pc) pkg-config --exists "${1%.pc}" 2> /dev/null ;;
+	*) command -v "$1" > /dev/null ;;
+	esac
+}
+
+if ! grep -Eqs '^ID(_LIKE)?=.*(debian|ubuntu)' /etc/os-release || ! command -v apt-get > /dev/null; then
+	[ "${1:-}" != --deb ] || fail "Debian packages can be built only on Debian or Ubuntu. For RPM packages, run: make rpm"
+	missing=$(for p in $want; do
+		for item in $(contents "$p"); do is_present "$item" || echo "$item"; done
+	done | uniq)
+	[ -n "$missing" ] || exit 0
+	fail "These programs and development files are missing:" "$(echo "$missing" | xargs | fold -s -w 76 | sed 's/^/    /')" \
+		"They are installed automatically only on Debian and Ubuntu. Install them and run the command" \
+		"again, or use a virtual machine with Debian. On Fedora, dnf provides '*/NAME' finds a package."
+fi
+
+# ---- Debian and its derivatives ----
+
+alternatives() { echo "$1" | tr '|' ' '; }
+
+# choose A|B...: print the first package that apt can install, or else the first one.
+choose() {
+	case $1 in *\|*)
+		for name in $(alternatives "$1"); do
+			if apt-cache policy "$name" | grep -q 'Candidate: [0-9]'; then echo "$name" && return; fi
+		done ;;
+	esac
+	echo "${1%%|*}"
+}
+
 missing=
 for p in $want; do
-	dpkg-query -W -f '${db:Status-Abbrev}\n' "$p" 2> /dev/null | grep -q '^ii' ||
+	# shellcheck disable=SC2046	# a list of words
+	dpkg-query -W -f '${db:Status-Abbrev}\n' $(alternatives "$p") 2> /dev/null | grep -q '^ii' ||
 		missing="$missing $p"
 done
 [ -n "$missing" ] || exit 0
 
-[ "$(id -u)" = 0 ] || exec "$(dirname "$0")/root" "$0" "$@"
+[ "$(id -u)" = 0 ] || exec "$as_root" "$0" "$@"
 
 # Print the enabled units, one per line; nothing on a system without systemd.
 enabled() {
@@ -74,14 +217,17 @@ printf '#!/bin/sh\nexit 101\n' > "$policy"
 chmod 755 "$policy"
 
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
-echo "missing:$missing"
 apt-get -qq update
+missing=$(for p in $missing; do choose "$p"; done | uniq | xargs)
+echo "missing: $missing"
 enabled > "$dir/before"
 # shellcheck disable=SC2086	# a list of words
 apt-get --no-install-recommends --assume-no install $missing 2> /dev/null |
 	sed -n 's/^[0-9]* upgraded, \([0-9]* newly installed\),.*/installing: \1/p; /^Need to get/p; /^After this/p'
 # shellcheck disable=SC2086
 apt-get -qq -y --no-install-recommends -o Dpkg::Use-Pty=0 install $missing > "$dir/output" 2>&1 ||
-	{ tail -n 20 "$dir/output" >&2; exit 1; }
+	fail "$(tail -n 20 "$dir/output")" \
+		"The packages could not be installed. If apt does not know one, use Debian 12 or later; on Ubuntu," \
+		"use 24.04 or later and enable the component universe."
 [ "${1:-}" != --build ] || exit 0
 enabled | comm -13 "$dir/before" - | xargs -r systemctl --quiet disable
