@@ -4,8 +4,9 @@
  * only if it still fails with the same code. */
 #include "sim.h"
 
-#define RUNS_MAX    2000u
-#define SECONDS_MAX 20.0
+/* The effort is limited by work and not by time, so that the result is the same on every machine. */
+#define RUNS_MAX	  2000u
+#define SHRINK_EVENTS_MAX 15000000u /* in all runs together; about 20 s on one processor */
 
 struct shrink {
 	struct sim_world *w;
@@ -14,25 +15,29 @@ struct shrink {
 	const char *name;	 /* code of the violated property */
 	uint64_t failed_at;
 	unsigned runs;
-	double end;
+	uint64_t events;
 };
 
 static bool has_effort(const struct shrink *s)
 {
-	return s->runs < RUNS_MAX && sim_wall() < s->end;
+	return s->runs < RUNS_MAX && s->events < SHRINK_EVENTS_MAX;
 }
 
 /* Run the candidate, and make it the best one if it violates the same property. */
 static bool try(struct shrink *s, const struct sim_options *candidate)
 {
+	const uint64_t events_before = s->w->stats.events;
 	struct sim_setup setup;
+	bool passed;
 
 	if (!has_effort(s))
 		return false;
 	s->runs++;
 	sim_options_setup(candidate, candidate->first, &setup);
 	setup.trace = false;
-	if (sim_seed_run(s->w, &setup, candidate->twice) || strcmp(s->w->check.name, s->name) != 0)
+	passed = sim_seed_run(s->w, &setup, candidate->twice);
+	s->events += s->w->stats.events - events_before;
+	if (passed || strcmp(s->w->check.name, s->name) != 0)
 		return false;
 	s->best = *candidate;
 	s->setup = setup;
@@ -196,11 +201,7 @@ static void shrink(struct shrink *s)
 
 unsigned sim_shrink(struct sim_world *w, struct sim_options *o)
 {
-	struct shrink s = { .w = w,
-			    .best = *o,
-			    .name = w->check.name,
-			    .failed_at = w->check.at,
-			    .end = sim_wall() + SECONDS_MAX };
+	struct shrink s = { .w = w, .best = *o, .name = w->check.name, .failed_at = w->check.at };
 	struct sim_setup setup;
 
 	plan_take(w, &s.best);
