@@ -94,12 +94,17 @@ check legacy_24_disk_with_heartbeats_is_rejected_4096 beating 4096 200
 # The interval exceeds the usual 3 s of watching, so mkqdisk must take it from the status block.
 check legacy_24_disk_with_slow_heartbeats_is_rejected beating 512 4000
 
+# The node writes only one more heartbeat, while mkqdisk watches. A later one could come between a
+# write of mkqdisk and its verification, which would rightly fail. The long interval makes mkqdisk wait.
 disk_in_use_is_relabeled() {
 	local rc2=0
 	loop 1M 512
-	label "$dev" old && beater 200 || return 1
-	forced "node 3 (beater) is writing heartbeats to it in state Running" || rc2=1
+	label "$dev" old && beater 30000 || return 1
 	beater_end
+	: > "$tmp/stderr"
+	{ wait_for 60 grep -q "checking for heartbeats" "$tmp/stderr" && "$LUN_TOOL" legacy "$dev" 3; } &
+	forced "node 3 is writing heartbeats to it" || rc2=1
+	wait $!
 	return $rc2
 }
 check disk_with_heartbeats_is_relabeled_with_force disk_in_use_is_relabeled
