@@ -72,12 +72,14 @@ lateness_watch() {
 		[ $((turn++ % 5)) != 0 ] || [ -z "${RIG_LOOP:-}" ] ||
 			dd if="$RIG_LOOP" of=/dev/null iflag=direct bs=4096 count=1 status=none
 		late=$(((${EPOCHREALTIME/./} - since) / 1000 - 20))
-		[ $late -le $worst ] || { worst=$late; echo $worst > "$1"; }
+		[ $late -le $worst ] || { worst=$late; echo $worst >> "$1"; }
 	done
 }
 lateness_end() {
-	kill "$LATE_WATCHER"
-	LATE_MS=$(cat "$LATE_FILE")
+	# Bash catches other signals. It may then finish a command in which no pattern matches any more,
+	# or run the EXIT trap of its parent.
+	kill -KILL "$LATE_WATCHER"
+	LATE_MS=$(tail -n 1 "$LATE_FILE")
 	LATE_MS=${LATE_MS:-0}
 	rm -f "$LATE_FILE"
 }
