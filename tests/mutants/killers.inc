@@ -14,8 +14,8 @@ objects_build() {
 	[[ $changed != *.h* ]] || files=$(echo qdiskd/{format,guard,protocol,params,check,engine}/*.c)
 	objects=()
 	for file in $files; do
-		(cd "$dir" && ${CC:-gcc} -std=gnu11 "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -Iinclude -iquote qdiskd \
-			-c -o "${file%.c}.o" "$file") || { echo "does not compile"; return 1; }
+		(cd "$dir" && ${CC:-gcc} -std=gnu11 "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -DQD_HEURISTICSDIR='"/"' \
+			-Iinclude -iquote qdiskd -c -o "${file%.c}.o" "$file") || { echo "does not compile"; return 1; }
 		objects+=("$dir/${file%.c}.o")
 	done
 }
@@ -27,7 +27,7 @@ program_link() {
 	for file in "${@:2}"; do
 		[ ! -e "$file" ] || [ -e "$dir/${file%.c}.o" ] || unchanged+=("$BUILD/obj/${file%.c}.o")
 	done
-	${CC:-gcc} -o "$dir/$1" "${objects[@]}" "${unchanged[@]}" "${libraries[@]}" || { echo "does not link"; return 1; }
+	${CC:-gcc} -o "$dir/$1" "${unchanged[@]}" "${objects[@]}" "${libraries[@]}" || { echo "does not link"; return 1; }
 }
 
 # simulator_finding STATUS: print what has failed in the simulator's run: a property, "assert", or a
@@ -61,14 +61,17 @@ kill_by_simulator() {
 }
 
 # unit_build PROGRAM: build the mutated unit test as $dir/test. The fencing code runs in a helper
-# program, so a mutant of that code also needs the helpers in $dir.
+# program, so its tests also need the mutated helpers in $dir.
 unit_build() {
 	local objects libraries
 	read -ra libraries <<<"$(pkg-config --libs libcmap libvotequorum libquorum libcfg libcpg libcorosync_common \
 		libqb blkid zlib libxml-2.0 json-c libcrypto cmocka) -laio"
-	libraries=("$BUILD/tests/fixtures.a" "$BUILD/libqdisk.a" "-Wl,--as-needed" "${libraries[@]}")
-	objects_build -O0 && program_link test "tests/$1.c" "tests/${1%/*}"/*_fixture.c || return
-	[[ $changed == *qdiskd/fence/* ]] || return 0
+	libraries=("$BUILD/libqdisk.a" "-Wl,--as-needed" "${libraries[@]}")
+	objects_build -O0 || return
+	# As in the normal build, the fixtures come first, so that they satisfy no reference of the product.
+	objects=("$BUILD/tests/fixtures.a" "${objects[@]}")
+	program_link test "tests/$1.c" "tests/${1%/*}"/*_fixture.c || return
+	[[ $changed == *qdiskd/fence/* || $1 == unit/fence/* ]] || return 0
 	cp "$BUILD"/qdisk-{run-agent,readconf} "$dir" && program_link qdisk-fence-helper qdiskd/agents/fence_helper.c
 }
 

@@ -548,3 +548,32 @@ CASE(request_for_off_applies_to_one_incarnation, setup, replies("fence n2 5 off"
      assert_true(fencing_leaves_off(FAILED_ONE)), assert_false(fencing_leaves_off(NEXT_ONE)))
 CASE(request_for_a_reboot_overrides_stonith_action, setup, d.pacemaker.survey.action_off = true,
      replies("fence n2 5", "runs "), assert_false(fencing_leaves_off(FAILED_ONE)))
+
+/* ---- Requests that bring the periodic test of the fence devices forward ---- */
+
+static bool causes_a_test(const char *request)
+{
+	d.fence_monitor.due_ms[1] = clock_ms + 3600000;
+	replies(request, "ok ");
+	return d.fence_monitor.due_ms[1] <= clock_ms;
+}
+
+static const char *tested(enum fence_outcome outcome)
+{
+	static char request[64];
+
+	(void)snprintf(request, sizeof(request), "fence-tested n2 %d no route", (int)outcome);
+	return request;
+}
+
+TEST(failed_test_of_an_administrator_counts_at_once_and_a_success_is_verified, setup)
+{
+	d.fence_monitor.period_ms = 3600000;
+	assert_false(causes_a_test(tested(FENCE_FAILED)));
+	assert_string_equal(d.fence_monitor.problem[1], "no route");
+	assert_true(causes_a_test(tested(FENCE_SUCCEEDED)));
+	assert_string_equal(d.fence_monitor.problem[1], "no route");
+}
+
+CASE(devices_are_tested_at_once_after_storage_fencing, setup,
+     assert_true(causes_a_test("fence-done-fabric n2 5")))

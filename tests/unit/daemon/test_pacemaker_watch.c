@@ -1,7 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* When the daemon surveys Pacemaker, and what it passes to the engine. The clock and the helper are
- * stubs. tests/integration/cluster/pacemaker/pacemaker_settings.sh covers the notification of a changed CIB file. */
+ * stubs, and the tests' directory takes the place of Pacemaker's. */
+#include <fcntl.h>
+#include <poll.h>
+#include <stdio.h>
 #include <string.h>
+#include <sys/inotify.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include "../test.h"
 
@@ -45,6 +51,12 @@ bool fence_monitor_cannot_fence(const struct fence_monitor *r, uint32_t id)
 	return r->problem[id - 1][0];
 }
 
+int inotify_add_watch(int fd, const char *path, uint32_t mask)
+{
+	assert_string_equal(path, CIB_DIR);
+	return (int)syscall(SYS_inotify_add_watch, fd, work_dir, mask);
+}
+
 /* Let time pass, with one tick per second. Return the number of surveys. */
 static unsigned pass(unsigned seconds)
 {
@@ -74,7 +86,7 @@ static void setup(void)
 	helper_crashes = false;
 	d.params.node_id = 1;
 	d.params.nodes = d.cs_state.members = 3;
-	d.pacemaker.watching = true;
+	d.pacemaker.watching = d.pacemaker.outdated = true;
 	d.pacemaker.survey.state = SURVEY_PENDING;
 	pacemaker = (struct survey){ .state = SURVEY_RUNNING, .cluster.nodes.online = 3 };
 	is(pass(1), 1);
@@ -111,6 +123,71 @@ TEST(surveys_are_frequent_for_a_limited_time_while_a_member_is_offline, setup)
 	(void)pass(100);
 	is(pass(600), 20);
 }
+
+/* ---- Events cause a survey long before the periodic one ---- */
+
+static int cib_dir;
+
+static void watch_ends(void)
+{
+	(void)unlinkat(cib_dir, CIB_NAME, 0); /* they need not exist */
+	(void)unlinkat(cib_dir, "cib.new", 0);
+	is(close(cib_dir), 0);
+	is(close(d.loop.call[0].fd), 0);
+	is(close(d.loop.epoll_fd), 0);
+}
+
+static void watching(void)
+{
+	setup();
+	is(loop_open(&d.loop), 0);
+	pacemaker_watch_begin(&d);
+	cib_dir = open(work_dir, O_DIRECTORY | O_CLOEXEC);
+	test_after(watch_ends);
+	assert_true(d.pacemaker.watching);
+	(void)pass(11);
+	is(pass(5), 0);
+}
+
+static void file_write(const char *name)
+{
+	is(close(openat(cib_dir, name, O_WRONLY | O_CREAT | O_CLOEXEC, 0600)), 0);
+}
+
+/* Deliver the kernel's notifications, and check whether they cause a survey in the next tick and a
+ * run of 'qdisk-tool check'. */
+static void expect_reaction(bool expected)
+{
+	const struct loop_call *call = &d.loop.call[0];
+
+	while (poll(&(struct pollfd){ .fd = call->fd, .events = POLLIN }, 1, 0) == 1)
+		call->fn(call->fd, call->data);
+	is(pass(1), expected);
+	is(d.startup_monitor.config_changed, expected);
+	d.startup_monitor.config_changed = false;
+}
+
+/* Pacemaker writes a temporary file and renames it. */
+TEST(replaced_cib_file_causes_a_survey_and_a_check_at_once, watching)
+{
+	file_write("cib.new");
+	expect_reaction(false);
+	is(renameat(cib_dir, "cib.new", cib_dir, CIB_NAME), 0);
+	expect_reaction(true);
+}
+
+TEST(rewritten_or_deleted_cib_file_causes_a_survey_and_a_check_at_once, watching)
+{
+	file_write(CIB_NAME);
+	expect_reaction(true);
+	is(unlinkat(cib_dir, CIB_NAME, 0), 0);
+	expect_reaction(true);
+}
+
+CASE(membership_change_causes_a_survey_at_once, idle, (void)pass(95), is(pass(5), 0),
+     d.cs_state.members = 1, is(pass(1), 1))
+
+/* ---- The surveys after a change ---- */
 
 static void cib_changes(void)
 {

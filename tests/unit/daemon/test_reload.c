@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../engine/engine_fixture.h"
+#include "corosync/internal.h"
 #include "daemon/daemon.h"
 #include "disk/aio.h"
 #include "daemon/clock.h"
@@ -207,6 +208,30 @@ TEST(rejected_file_leaves_the_parameters_unchanged, running)
 	assert_memory_equal(&before, &d.params, sizeof(before));
 	load(CONF("lun", "", ""), false);
 	assert_string_equal(d.reload.reject_reason, "");
+}
+
+/* The clock stands still, so the automatic retry cannot be the cause. */
+TEST(rejected_file_is_read_again_at_once_when_corosync_reloads, running)
+{
+	static struct cs cs = { .lock = PTHREAD_MUTEX_INITIALIZER };
+
+	cs.config = d.cs_config;
+	d.cs = &cs;
+	load(CONF("lun", "votes=\"many\"", ""), true);
+	write_conf(CONF("lun", "", ""));
+	reload_tick(&d);
+	assert_null(d.reload.reading);
+	reload_cs_config(&d);
+	reload_finish();
+	assert_string_equal(d.reload.reject_reason, "");
+}
+
+TEST(reload_brings_the_periodic_checks_forward, running)
+{
+	d.fence_monitor.due_ms[1] = w.now + 3600000;
+	load(CONF("lun", "path_timeout=\"20\"", ""), true);
+	assert_true(d.startup_monitor.config_changed);
+	assert_true(d.fence_monitor.due_ms[1] < w.now + 120000);
 }
 
 /* The main loop does not see the reader's answer for ten ticks, as if the reader were slow. */

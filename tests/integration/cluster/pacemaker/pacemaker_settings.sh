@@ -82,10 +82,22 @@ new_error_in_the_cib_is_reported_before_the_periodic_check() {
 	await 60 check_reports_error false
 }
 
+survey_is_older_than() { status_is 1 ".pacemaker.age_ms > $1" true; }
+in_maintenance() { suspended_because 1 "Pacemaker is in maintenance mode"; }
+in_maintenance_or_survey_due() { in_maintenance || survey_is_older_than 25000; }
+
+# The change comes after the frequent surveys have ended. The periodic one is due when the last survey
+# is 30 seconds old. If a busy Pacemaker writes its file too late to tell them apart, either may count.
+change_of_the_cib_is_noticed_before_the_periodic_survey() {
+	await 300 survey_is_older_than 3000
+	property_set maintenance-mode true
+	await 180 node_exec 1 grep -q 'maintenance-mode" value="true"' /var/lib/pacemaker/cib/cib.xml
+	survey_is_older_than 10000 || { await 180 in_maintenance_or_survey_due && in_maintenance; }
+	await 180 in_maintenance
+}
+
 # The master's own Pacemaker is stopped, so it learns of the maintenance from the status block of n2.
 paused_node_is_not_evicted_in_maintenance_mode() {
-	property_set maintenance-mode true
-	await 60 suspended_because 1 "Pacemaker is in maintenance mode"
 	pacemaker_stop 1
 	node_exec 1 touch /var/lib/pacemaker/cib/cib.xml # avoids waiting for the periodic check
 	await 180 suspended_because 1 "another node"
@@ -116,6 +128,7 @@ scenario moved_service_is_shown_before_the_periodic_survey
 scenario standby_node_does_not_count_as_a_survivor
 scenario node_that_shuts_down_is_not_in_standby
 scenario new_error_in_the_cib_is_reported_before_the_periodic_check
+scenario change_of_the_cib_is_noticed_before_the_periodic_survey
 scenario paused_node_is_not_evicted_in_maintenance_mode
 scenario node_is_turned_off_when_the_maintenance_ends
 tap_done
