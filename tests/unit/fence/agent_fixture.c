@@ -32,6 +32,7 @@ static const char agent_script[] =
 	"*do=hang*) echo $$ >\"${0%/*}/hanging\"; sleep 60;;\n"
 	"*do=core*) echo limit $(ulimit -c); exit 1;;\n"
 	"*do=die*) kill -9 $$;;\n"
+	"*do=kill-helper*) kill -USR1 $PPID; exit 1;;\n"
 	"*do=flood*) yes | head -c 1000000; exit 0;;\n"
 	"esac\n"
 	"exit 0\n";

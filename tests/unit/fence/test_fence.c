@@ -26,6 +26,10 @@ CASE(fencing_fails_if_all_methods_fail, agents_setup,
      is(fence_2("do=fail|do=die"), QD_FENCE_FAILED), has(notes, "killed by signal 9"),
      has(notes, "\nfence n2 failed\n"))
 
+/* On most processors, the number of this signal is also the helper's exit status for success. */
+CASE(fencing_fails_if_the_helper_is_killed_by_a_signal, agents_setup,
+     is(fence_2("do=kill-helper"), QD_FENCE_FAILED), has(notes, "ended without a result"))
+
 #define OFF(device) device " nodename=n2 action=off n2/2\n"
 #define ON(device)  device " nodename=n2 action=on n2/2\n"
 

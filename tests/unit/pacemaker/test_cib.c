@@ -97,6 +97,18 @@ TEST(own_address_of_a_device_takes_precedence_over_its_template)
 	assert_string_equal(device->address, "near");
 }
 
+#define ROLE(role) META(NVPAIR("target-role", role))
+
+TEST(own_role_of_a_device_takes_precedence_over_its_template)
+{
+	(void)device_of("<template id='t' class='stonith' type='fence_apc'>" ROLE(
+		"Stopped") "</template>"
+			   "<primitive id='f' template='t'>" ROLE(
+				   "Started") "</primitive>"
+					      "<primitive id='g' template='t'/>");
+	assert_string_equal(cib.device[0].id, "f");
+}
+
 TEST(device_that_leaves_the_node_running_is_recognized)
 {
 	assert_false(device_of(BMC(NVPAIR("network_fencing", "off")))->isolates);

@@ -271,6 +271,20 @@ TEST(survival_is_not_promised_while_the_state_of_pacemaker_is_unknown, pair)
 CASE(cluster_without_pacemaker_is_judged_by_quorum_and_fencing, pair_without_pacemaker,
      expect(SURVIVES, ALL), device_fails(2), expect(FAILS, "master disk "))
 
+TEST(plugin_reports_a_loss_of_quorum_during_a_maintenance_window, pair)
+{
+	char line[2048];
+
+	snapshot.maintenance_s = 60;
+	snapshot.corosync.quorate = false;
+	snapshot.corosync.total_votes = 1;
+	snapshot.corosync.members = N1;
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	is(plugin_evaluate(reply, &(struct plugin_limits){ 0 }, line, sizeof(line)),
+	   PLUGIN_CRITICAL);
+	has(line, "this node has no quorum");
+}
+
 CASE(plugin_repeats_a_bad_verdict_during_a_maintenance_window, pair_without_pacemaker,
      snapshot.maintenance_s = 60, expect(FAILS, "disk "))
 
