@@ -374,7 +374,7 @@ help:
 	@echo '  fuzz            fuzz each target, or TARGET= alone, for SECONDS=180'
 	@echo '  service         compare a service with and without a quorum disk under single faults; hours; CASES= selects'
 	@echo '  soak-vm         self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
-	@echo '  soak            run all long tests; many hours. SOAK= selects: model sim memory cman random'
+	@echo '  soak            run all long tests; many hours. SOAK= selects: model sample sim memory cman random'
 	@echo '                  tasks days everyday pairs rounds reproducible machines debian12'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

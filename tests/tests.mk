@@ -138,14 +138,18 @@ suite_cluster = $(lanes) $(check_cman) $(check_cluster)
 needs_cluster = all $(helpers)
 suites_without_root := unit sim model mutants fuzz
 
+# The tests of `make check`, and their environment. The longest test comes first. Tests that load all
+# CPUs are left to check-all.
+short_tests := $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) $(check_promises) \
+	$(check_heuristics) $(check_device)
+short_env := ROUNDS=3 EVERYDAY_ONLY='!(processors*)'
+
 ifeq ($(TESTS),)
-  # Run these tests in parallel, because the cluster tests mostly wait. The longest test comes first.
-  # Tests that load all CPUs are left to check-all.
+  # Run these tests in parallel, because the cluster tests mostly wait.
   selected_needs = $(short_programs)
-  selected_run = $(as_root) ROUNDS=3 EVERYDAY_ONLY='!(processors*)' $(run) -j 5 $(check_everyday) \
-	tests/integration/service/cable.sh $(short_sim) $(check_unit) $(check_promises) $(check_heuristics) $(check_device)
+  selected_run = $(as_root) $(short_env) $(run) -j 5 $(short_tests)
 else
-  selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(helpers) $T/sim $(filter $B/%,$t)))
+  selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(filter $B/%,$t) $(if $(filter $T/unit/%,$t),,$(helpers) $T/sim)))
   selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) \
 	$(if $(filter mutants,$(TESTS)),-t 7200) $(foreach t,$(TESTS),$(if $(suite_$t),$(suite_$t) -j 1,$t))
 endif
@@ -267,6 +271,15 @@ define soak_sim
 	$(Q)$T/sim --seeds fresh --kind interference --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind cache --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind boot --jobs $$(nproc) --seconds $(SECONDS)
+endef
+
+# Measure how many of COUNT random mutants the tests of `make check` detect; see tests/mutants/README.
+define soak_sample
+	$(Q)tests/lib/tools/packages.sh --coverage
+	$(Q)$(build) COVERAGE=1 tests
+	$(Q)$(build) B=build/plain CFLAGS='-O1 -w' tests
+	$(Q)$(as_root) $(short_env) tests/mutants/sample.sh $(or $(SEED),$$(date +%s)) $(or $(COUNT),100) \
+		$(patsubst $B/%,@/%,$(filter-out $(short_sim),$(short_tests)))
 endef
 
 # Check that memory use does not grow over a million failed reads and ten thousand reloads. This
