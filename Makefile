@@ -55,8 +55,9 @@ ifdef WERROR
   WARN += -Werror
 endif
 HARDEN := -fstack-protector-strong -fPIE
+# A level that the flags or the compiler itself have chosen is kept.
 ifndef SANITIZE
-  HARDEN += -D_FORTIFY_SOURCE=2
+  HARDEN += $(if $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null 2>/dev/null | grep -w _FORTIFY_SOURCE),,-D_FORTIFY_SOURCE=2)
 endif
 all_cflags = -std=gnu11 $(WARN) $(HARDEN) $(CFLAGS)
 all_cppflags = -D_GNU_SOURCE -DQD_VERSION='"$(VERSION)"' -DQD_LIBEXECDIR='"$(libexecdir)"' \
@@ -147,11 +148,8 @@ $B/qdisk-query-device: extra_libs = $(call pkg_libs,pacemaker-fencing)
 $(old_programs:%=$B/%): | $B/libcman.so.3
 
 $(call obj,$(libcman_src) $(libcman_also)): extra_cppflags = -fPIC -fvisibility=hidden
-# The schema of cluster.conf, for XML editors. It is generated from the configuration reader's
-# table.
-all: $B/cluster.rng
-$B/cluster.rng: $B/ccs_config_validate
-	$(Q)$< -s >$@
+# Like CMAN's, "cman_tool -V" prints the time of the build. Package builds fix it with SOURCE_DATE_EPOCH.
+$(call obj,$(cman_tool_main)): extra_cppflags = -Wno-date-time
 
 $(scripts:%=$B/%): $B/%: $$(wildcard qdiskd/*/$$*)
 	$(Q)mkdir -p $(@D) && cp $< $@
@@ -299,7 +297,7 @@ install: all
 	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-setup-helper $(scripts)) \
 		qdiskd/packages/qdisk-package-hook $(DESTDIR)$(libexecdir)
 	$(INSTALL) -d $(DESTDIR)$(schemadir)
-	$(INSTALL) -m 644 $B/cluster.rng $(DESTDIR)$(schemadir)
+	$(INSTALL) -m 644 cman-shim/ccs/cluster.rng $(DESTDIR)$(schemadir)
 	$(INSTALL) -m 644 $B/libcman.so.3.0 $(DESTDIR)$(libdir)
 	ln -sf libcman.so.3.0 $(DESTDIR)$(libdir)/libcman.so.3
 	ln -sf libcman.so.3 $(DESTDIR)$(libdir)/libcman.so

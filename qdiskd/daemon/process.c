@@ -31,7 +31,7 @@
 
 bool process_pause(uint32_t ms)
 {
-	const struct timespec limit = { .tv_sec = ms / 1000,
+	const struct timespec limit = { .tv_sec = (time_t)(ms / 1000),
 					.tv_nsec = (long)(ms % 1000) * 1000000 };
 	sigset_t stop, before;
 	int got;

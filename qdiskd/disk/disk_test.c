@@ -247,7 +247,7 @@ static void tester_run(int fd, const void *arg)
 	struct tester t = { .plan = arg,
 			    .device = { .fd = -1 },
 			    .start_ms = clock_now_us() / 1000 };
-	const struct timespec pause = { .tv_sec = t.plan->pause_ms / 1000,
+	const struct timespec pause = { .tv_sec = (time_t)(t.plan->pause_ms / 1000),
 					.tv_nsec = (long)(t.plan->pause_ms % 1000) * 1000000 };
 	sigset_t ending;
 

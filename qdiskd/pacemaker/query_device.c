@@ -43,7 +43,7 @@ int main(int argc, char **argv)
 	stonith_t *fencer;
 	int status;
 
-	if (timeout_s < 1 || timeout_s > QD_MS_MAX / 1000) {
+	if (timeout_s < 1 || timeout_s > (long)(QD_MS_MAX / 1000)) {
 		(void)fputs("usage: qdisk-query-device DEVICE NODE SECONDS\n"
 			    "This program is run by qdiskd and qdisk-tool.\n",
 			    stderr);

@@ -221,7 +221,7 @@ static bool bundle_crypt(struct bundle *p, const char *code, bool encrypt)
 
 static int put(const struct place *place)
 {
-	struct bundle p = { .magic = MAGIC };
+	struct bundle p = { 0 };
 	size_t length = fread(p.data, 1, sizeof(p.data), stdin);
 	char code[CODE_BYTES];
 	int result;
@@ -230,6 +230,7 @@ static int put(const struct place *place)
 		return fail(BUNDLE_TOO_LARGE, place->path,
 			    "the configuration is too large to pass through the quorum disk; "
 			    "copy the files to the other nodes manually");
+	memcpy(p.magic, MAGIC, sizeof(p.magic));
 	qd_put_be32(&p.length, (uint32_t)length);
 	qd_put_be64(&p.created_s, wall_s());
 	memcpy(p.uuid, place->uuid, sizeof(p.uuid));

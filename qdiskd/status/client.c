@@ -44,8 +44,8 @@ int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *r
 {
 	const char *const chosen = socket_for_caller(path);
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
-	const struct timeval limit = { .tv_sec = timeout_ms / 1000,
-				       .tv_usec = (timeout_ms % 1000) * 1000 };
+	const struct timeval limit = { .tv_sec = (time_t)(timeout_ms / 1000),
+				       .tv_usec = (suseconds_t)(timeout_ms % 1000) * 1000 };
 	int fd, r, n = snprintf(address.sun_path, sizeof(address.sun_path), "%s", chosen);
 
 	if (n < 0 || (size_t)n >= sizeof(address.sun_path))

@@ -64,6 +64,15 @@ void test_is(const char *what, long long value, long long wanted, const char *fi
 	_fail(file, line);
 }
 
+void test_is_between(const char *what, long long value, long long low, long long high,
+		     const char *file, int line)
+{
+	if (value >= low && value <= high)
+		return;
+	print_error("%s is %lld, not between %lld and %lld\n", what, value, low, high);
+	_fail(file, line);
+}
+
 void test_has(const char *text, const char *substring, bool wanted, const char *file, int line)
 {
 	if (text && (strstr(text, substring) != NULL) == wanted)

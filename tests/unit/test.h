@@ -58,6 +58,16 @@ void test_after(void (*function)(void));
 #define is(what, wanted) test_is(#what, (long long)(what), (long long)(wanted), __FILE__, __LINE__)
 void test_is(const char *what, long long value, long long wanted, const char *file, int line);
 
+/*
+ * Assert that an integer expression lies between two limits, which are included. Unlike cmocka's
+ * assertions for ranges, this is an expression in every version of cmocka, so CASE() can use it.
+ */
+#define is_between(what, low, high)                                                              \
+	test_is_between(#what, (long long)(what), (long long)(low), (long long)(high), __FILE__, \
+			__LINE__)
+void test_is_between(const char *what, long long value, long long low, long long high,
+		     const char *file, int line);
+
 /* Assert that a text contains, or does not contain, a substring. */
 #define has(text, substring)   test_has(text, substring, true, __FILE__, __LINE__)
 #define lacks(text, substring) test_has(text, substring, false, __FILE__, __LINE__)

@@ -85,11 +85,31 @@ static unsigned check_files(const char *kind, int reader, int schema)
 	return files;
 }
 
-CASE(parser_and_schema_accept_valid_files, NULL,
-     assert_in_range(check_files("good-", 0, 0), 8, 1000))
+/* The installed schema is kept among the sources, because a cross build cannot run the program that prints it. */
+TEST(installed_schema_is_the_printed_one)
+{
+	static char installed[1 << 16];
+	char *printed;
+	size_t size;
+	FILE *in = fopen(TESTS "/../cman-shim/ccs/cluster.rng", "r"),
+	     *out = open_memstream(&printed, &size);
+	bool same;
+
+	assert_non_null(in);
+	is_between(fread(installed, 1, sizeof(installed), in), 1, sizeof(installed) - 1);
+	is(fclose(in), 0);
+	clusterconf_schema_print(out);
+	is(fclose(out), 0);
+	same = strcmp(installed, printed) == 0;
+	free(printed);
+	if (!same)
+		fail_msg("%s", "run: build/ccs_config_validate -s > cman-shim/ccs/cluster.rng");
+}
+
+CASE(parser_and_schema_accept_valid_files, NULL, is_between(check_files("good-", 0, 0), 8, 1000))
 CASE(parser_and_schema_reject_invalid_files, NULL,
-     assert_in_range(check_files("bad-", -EINVAL, 1), 30, 1000))
+     is_between(check_files("bad-", -EINVAL, 1), 30, 1000))
 CASE(parser_rejects_errors_that_schema_cannot_express, NULL,
-     assert_in_range(check_files("worse-", -EINVAL, 0), 12, 1000))
+     is_between(check_files("worse-", -EINVAL, 0), 12, 1000))
 CASE(parser_and_schema_reject_malformed_xml, NULL,
-     assert_in_range(check_files("torn-", -EBADMSG, -EBADMSG), 4, 1000))
+     is_between(check_files("torn-", -EBADMSG, -EBADMSG), 4, 1000))

@@ -22,7 +22,7 @@
 #define AT(type, field, offset) static_assert(offsetof(type, field) == (offset), #type "." #field)
 #define SIZE(type, size)	static_assert(sizeof(type) == (size), #type)
 
-SIZE(cman_handle_t, 8);
+SIZE(cman_handle_t, sizeof(void *));
 SIZE(cman_call_reason_t, 4);
 
 SIZE(struct cman_node_address, 32);
@@ -30,14 +30,16 @@ AT(cman_node_address_t, cna_addrlen, 0);
 AT(cman_node_address_t, cna_address, 4);
 static_assert(_Alignof(cman_node_address_t) == 4, "alignment");
 
-SIZE(struct cman_node, 320);
 AT(cman_node_t, cn_nodeid, 0);
 AT(cman_node_t, cn_address, 4);
 AT(cman_node_t, cn_name, 36);
 AT(cman_node_t, cn_member, 292);
 AT(cman_node_t, cn_incarnation, 296);
-AT(cman_node_t, cn_jointime, 304);
-static_assert(_Alignof(cman_node_t) == 8, "alignment");
+/* The last member is a struct timeval, whose size and alignment depend on the machine. */
+#define JOINTIME_AT (_Alignof(struct timeval) == 8 ? 304 : 300)
+AT(cman_node_t, cn_jointime, JOINTIME_AT);
+SIZE(struct cman_node, JOINTIME_AT + sizeof(struct timeval));
+static_assert(_Alignof(cman_node_t) == _Alignof(struct timeval), "alignment");
 static_assert(sizeof(((cman_node_t *)0)->cn_name) == 256, "name");
 
 SIZE(struct cman_node_extra, 20);

@@ -74,7 +74,7 @@ static inline int parse_inside(const char *inside)
 	int n = snprintf(text, sizeof(text),
 			 "<cluster name=\"c\" config_version=\"1\">\n%s\n</cluster>\n", inside);
 
-	assert_in_range(n, 1, (int)sizeof(text) - 1);
+	is_between(n, 1, (int)sizeof(text) - 1);
 	return parse(text);
 }
 

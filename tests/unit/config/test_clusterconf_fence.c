@@ -21,7 +21,7 @@ static int parse_fencing(const char *in_node, const char *fencedevices)
 			 "</clusternodes>\n<fencedevices>%s</fencedevices>",
 			 in_node, fencedevices);
 
-	assert_in_range(n, 1, (int)sizeof(inside) - 1);
+	is_between(n, 1, (int)sizeof(inside) - 1);
 	return parse_inside(inside);
 }
 

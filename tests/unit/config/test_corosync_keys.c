@@ -26,9 +26,8 @@ static void keys_add(const char *key, const char *value)
 {
 	size_t used = strlen(keys.text);
 
-	assert_in_range(
-		snprintf(keys.text + used, sizeof(keys.text) - used, "%s: %s\n", key, value), 1,
-		sizeof(keys.text) - used - 1);
+	is_between(snprintf(keys.text + used, sizeof(keys.text) - used, "%s: %s\n", key, value), 1,
+		   sizeof(keys.text) - used - 1);
 	keys.count++;
 }
 
@@ -235,7 +234,7 @@ TEST(every_attribute_of_the_schema_has_a_row)
 			if (i == sizeof(rows) / sizeof(rows[0]))
 				fail_msg("<%s> %s= has no row here", elements[e], word);
 		}
-		assert_in_range(words, 5, 40);
+		is_between(words, 5, 40);
 	}
 }
 

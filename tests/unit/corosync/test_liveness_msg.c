@@ -32,7 +32,7 @@ static void put(uint32_t id, const struct qd_liveness_msg *msg, uint64_t now_ms)
 {
 	memset(bytes, 0xA5, sizeof(bytes));
 	size = liveness_msg_encode(&node[id], id, msg, now_ms, bytes);
-	assert_in_range(size, SHORT, sizeof(bytes));
+	is_between(size, SHORT, sizeof(bytes));
 	liveness_msg_sent(&node[id]);
 }
 

@@ -63,7 +63,7 @@ TEST(repeated_fencing_failure_is_logged_less_and_less_often)
 		assert_int_equal(!suppressed(QD_LOGMSG_FENCE_FAILED, 2, 60000, 60 * n + 1), start);
 		tries += start;
 	}
-	assert_in_range(tries, 7 + 24, 7 + 27);
+	is_between(tries, 7 + 24, 7 + 27);
 	(void)suppressed(QD_LOGMSG_FENCE_START, 2, 1441, 60 * 1441);
 	assert_false(suppressed(QD_LOGMSG_FENCE_OK, 2, 0, 60 * 1441));
 	assert_false(fence_log_limit_hides_agents(&w));

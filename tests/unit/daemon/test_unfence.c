@@ -94,7 +94,7 @@ TEST(failed_unfencing_is_shown_and_retried_until_it_succeeds, setup)
 {
 	unfence_outcome = FENCE_FAILED;
 	pass(3600);
-	assert_in_range(unfencings, 100, 130);
+	is_between(unfencings, 100, 130);
 	SHOWS(UNFENCING_FAILS);
 	unfence_outcome = FENCE_SUCCEEDED;
 	pass(35);
@@ -168,4 +168,4 @@ CASE(no_check_runs_while_a_node_is_being_fenced, setup, pass(2),
      d.fence.job[1] = (struct fence_job){ .state = FENCE_RUNNING, .stage = FENCE_STAGE_METHODS },
      pass(100), is(checks, 0), d.fence.job[1].state = FENCE_IDLE, pass(1), is(checks, 1))
 CASE(check_that_fails_is_shown_and_repeated_less_often, setup, check_outcome = FENCE_FAILED,
-     pass(3600), SHOWS(UNKNOWN), assert_in_range(checks, 10, 20))
+     pass(3600), SHOWS(UNKNOWN), is_between(checks, 10, 20))

@@ -53,7 +53,7 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 
 	(void)ctx;
 	assert_false(w.read_in_flight);
-	assert_in_range(slot, 1, QD_NODE_MAX);
+	is_between(slot, 1, QD_NODE_MAX);
 	assert_int_equal(w.write_in_flight[slot], 0);
 	assert_int_equal(VALGRIND_CHECK_MEM_IS_DEFINED(bytes, size), 0); /* needs valgrind */
 	assert_int_equal(qd_block_decode(bytes, size, slot, &block), QD_CORRUPT_NONE);
@@ -175,7 +175,7 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 	char text[300];
 
 	(void)ctx;
-	assert_in_range(msg->id, 0, QD_LOGMSG_COUNT - 1);
+	is_between(msg->id, 0, QD_LOGMSG_COUNT - 1);
 	assert_true(qd_logmsg_format(msg, NULL, text, sizeof(text)) > 0);
 	w.logged[msg->id]++;
 }

@@ -25,7 +25,7 @@ TEST(engine_reads_unconfigured_slots_once_in_256_cycles_while_it_votes, followin
 	engine.slot_count = 4;
 	for (unsigned i = 0; i < 256; i++) {
 		follow(1);
-		assert_in_range(w.slots_in_read, 3, 4);
+		is_between(w.slots_in_read, 3, 4);
 		long_reads += w.slots_in_read == 4;
 	}
 	assert_int_equal(long_reads, 1);
@@ -79,6 +79,11 @@ TEST(engine_written_block_decodes_to_the_block_in_memory, following)
 	memset(&block, 0, sizeof(block)); /* clear the padding too */
 	follow(1);
 	assert_int_equal(qd_block_decode(w.write.bytes, w.write.size, ME, &block), QD_CORRUPT_NONE);
+#if __has_builtin(__builtin_clear_padding)
+	/* An assignment may leave anything in the padding, as gcc does on 32-bit ARM. */
+	__builtin_clear_padding(&block);
+	__builtin_clear_padding(&engine.state.own.block);
+#endif
 	assert_memory_equal(&block, &engine.state.own.block, sizeof(block));
 }
 

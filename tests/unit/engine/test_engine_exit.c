@@ -32,7 +32,7 @@ TEST(alarm_self_fences_at_heartbeat_timeout_while_a_read_hangs, following)
 }
 
 /* Moving the alarm takes a system call, so the engine avoids it. */
-CASE(alarm_is_not_moved_in_each_cycle, following, follow(TKO - 3), assert_in_range(w.alarms, 0, 1))
+CASE(alarm_is_not_moved_in_each_cycle, following, follow(TKO - 3), is_between(w.alarms, 0, 1))
 
 TEST(alarm_too_early_does_nothing, following)
 {

@@ -43,7 +43,7 @@ TEST(immediate_cycle_starts_when_an_io_completion_notices_the_change, following)
 	writes_end(QD_IO_OK);
 	qd_engine_corosync_changed(&engine);
 	until_the_next_tick();
-	assert_in_range(w.reads, 2, 3);
+	is_between(w.reads, 2, 3);
 }
 
 /* The block records the new ring ID, and the vote cast in the old membership is not repeated. */
@@ -100,22 +100,22 @@ TEST(immediate_cycles_are_limited_to_20_per_tick, following)
 				qd_engine_alarm(&engine);
 		}
 	}
-	assert_in_range(engine.immediate_cycles, 10, QD_IMMEDIATE_CYCLES_PER_TICK);
+	is_between(engine.immediate_cycles, 10, QD_IMMEDIATE_CYCLES_PER_TICK);
 }
 
 TEST(immediate_cycle_limit_is_reset_by_the_next_tick, membership_changes_at_a_tick)
 {
 	unsigned first = w.reads;
 
-	assert_in_range(first, 10, QD_IMMEDIATE_CYCLES_PER_TICK);
+	is_between(first, 10, QD_IMMEDIATE_CYCLES_PER_TICK);
 	tick();
 	until_the_next_tick();
-	assert_in_range(w.reads - first, 10, QD_IMMEDIATE_CYCLES_PER_TICK + 1);
+	is_between(w.reads - first, 10, QD_IMMEDIATE_CYCLES_PER_TICK + 1);
 }
 
 TEST(immediate_cycles_end_when_corosync_has_been_answered, membership_changes_at_a_tick)
 {
-	assert_in_range(w.reads, 2, QD_IMMEDIATE_CYCLES_PER_TICK);
+	is_between(w.reads, 2, QD_IMMEDIATE_CYCLES_PER_TICK);
 	w.reads = 0;
 	tick();
 	for (unsigned i = 0; i < 2; i++) { /* the master now records the new membership */
@@ -128,7 +128,7 @@ TEST(immediate_cycles_end_when_corosync_has_been_answered, membership_changes_at
 		w.now++;
 	}
 	until_the_next_tick();
-	assert_in_range(w.votes[1], 1, 2);
+	is_between(w.votes[1], 1, 2);
 	assert_int_equal(w.votes[0], 0);
-	assert_in_range(w.reads, 1, 2);
+	is_between(w.reads, 1, 2);
 }

@@ -20,7 +20,7 @@ static bool is_masked(const char *name)
 {
 	char args[128], text[128];
 
-	assert_in_range(snprintf(args, sizeof(args), "%s=V4lue\n", name), 1, sizeof(args) - 1);
+	is_between(snprintf(args, sizeof(args), "%s=V4lue\n", name), 1, sizeof(args) - 1);
 	fence_secret_mask(args, "said V4lue.", text, sizeof(text));
 	if (strcmp(text, "said V4lue.") == 0)
 		return false;

@@ -145,7 +145,7 @@ TEST(latency_percentiles_of_the_last_64_match_sorting, begin)
 
 static void assert_at_most_a_sixteenth_above(uint32_t us, uint32_t exact)
 {
-	assert_in_range(us, exact, (uint64_t)exact + exact / 16);
+	is_between(us, exact, (uint64_t)exact + exact / 16);
 }
 
 TEST(latency_overall_percentiles_are_at_most_a_sixteenth_too_high, begin)

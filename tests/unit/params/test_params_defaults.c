@@ -25,8 +25,8 @@ CASE(defaults_at_token_3000, two, assert_timings(200, 32, 2, 2, 3))
 TEST(hung_daemon_is_restarted_after_a_tolerated_pause_and_before_it_is_fenced, two)
 {
 	is(qd_params_resolve(&config, &cs_config, &params, &findings), 0);
-	assert_in_range(qd_hang_timeout_ms(&params) * 15 / 16,
-			params.token_ms + params.consensus_ms, qd_vote_lifetime_ms(&params) / 2);
+	is_between(qd_hang_timeout_ms(&params) * 15 / 16, params.token_ms + params.consensus_ms,
+		   qd_vote_lifetime_ms(&params) / 2);
 
 	/* With explicit timings, a member is fenced at its heartbeat_timeout. */
 	params.path_timeout_ms = 0;

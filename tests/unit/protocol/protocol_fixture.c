@@ -224,7 +224,7 @@ static void action_done(const struct qd_action *a)
 {
 	switch (a->type) {
 	case QD_ACT_LOG:
-		assert_in_range(a->logmsg.id, 0, QD_LOGMSG_COUNT - 1);
+		is_between(a->logmsg.id, 0, QD_LOGMSG_COUNT - 1);
 		m.logged[a->logmsg.id]++;
 		m.logmsg[a->logmsg.id] = a->logmsg;
 		break;
@@ -287,10 +287,10 @@ static void step(enum qd_input_type event, uint64_t after_ms)
 	m.in.disk_slots = m.s.params.nodes;
 	qd_slots_apply_notices(m.slot_bytes, m.s.params.nodes, m.slot);
 	qd_step(&m.s, &m.in, &m.out);
-	assert_in_range(m.out.count, 0, QD_ACTIONS_MAX);
+	is_between(m.out.count, 0, QD_ACTIONS_MAX);
 	for (uint32_t i = 0; i < m.out.count; i++)
 		action_done(&m.out.action[i]);
-	assert_in_range(m.own_writes - before, 0, event == QD_INPUT_CYCLE);
+	is_between(m.own_writes - before, 0, event == QD_INPUT_CYCLE);
 	m.immediate_requested = m.immediate_requested || m.out.want_immediate_cycle;
 }
 

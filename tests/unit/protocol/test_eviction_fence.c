@@ -35,7 +35,7 @@ TEST(fencing_retry_is_delayed_if_failure_arrives_in_new_incarnation, master_fenc
 	m.tick_ms += HEARTBEAT_TIMEOUT;
 	cycles(2);
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED);
-	assert_in_range(m.logmsg[QD_LOGMSG_FENCE_FAILED].a, 1000, 60000);
+	is_between(m.logmsg[QD_LOGMSG_FENCE_FAILED].a, 1000, 60000);
 }
 
 CASE(successful_fencing_is_not_repeated, master_fencing_node_3,
@@ -81,7 +81,7 @@ TEST(successful_fencing_is_recorded_in_eviction, master_fencing_node_3)
 CASE(successful_fencing_is_recorded_in_block_of_master, master_fencing_node_3,
      fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), cycle(),
      is(written()->ext.fence_victim, 3), is(written()->ext.fence_result, QD_FENCE_SUCCESS),
-     assert_in_range(written()->ext.fence_wall_s, m.tick_ms / 1000 - 1, m.tick_ms / 1000))
+     is_between(written()->ext.fence_wall_s, m.tick_ms / 1000 - 1, m.tick_ms / 1000))
 CASE(fencing_result_for_other_incarnation_does_not_count, master_fencing_node_3,
      fencing_ends(3, 0xBEEF, QD_FENCE_SUCCESS), assert_false(peer_state(3)->fenced))
 CASE(fencing_result_for_node_that_is_no_peer_is_ignored, master_fencing_node_3,

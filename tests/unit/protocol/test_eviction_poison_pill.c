@@ -39,7 +39,7 @@ enum {
 TEST(poison_pill_succeeds_after_watchdog_and_heartbeat_timeouts, armed)
 {
 	m.heartbeating &= ~qd_bit(3);
-	assert_in_range(fenced_after(100), WAIT, WAIT + 1);
+	is_between(fenced_after(100), WAIT, WAIT + 1);
 	assert_int_equal(m.fences, 0); /* no fence agent was run */
 	assert_int_equal(m.evicted, qd_bit(3));
 	assert_int_equal(m.logged[QD_LOGMSG_FENCE_OK], 1);
@@ -85,20 +85,20 @@ TEST(poison_pill_wait_restarts_after_local_disk_failure, armed)
 	}
 	assert_int_equal(m.liveness_msgs[true], 1);
 	assert_false(peer_state(3)->fenced);
-	assert_in_range(fenced_after(100), WAIT, WAIT + 2);
+	is_between(fenced_after(100), WAIT, WAIT + 2);
 }
 
 CASE(poison_pill_wait_uses_longer_tko_of_victim, armed, peer(3)->ext.tko = 3 * TKO,
      peer(3)->ext.interval_ms = INTERVAL, cycles(2), m.heartbeating &= ~qd_bit(3),
-     assert_in_range(fenced_after(200), WAIT + 2 * TKO, WAIT + 2 * TKO + 1))
+     is_between(fenced_after(200), WAIT + 2 * TKO, WAIT + 2 * TKO + 1))
 CASE(poison_pill_wait_restarts_after_new_heartbeat, armed, stop_heartbeats(3, WAIT - 1),
      writes_again(PEER_INCARNATION(3)), peer(3)->ext.flags = QD_EXT_ARMED,
-     assert_in_range(fenced_after(100), WAIT, WAIT + 1 + 1), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
+     is_between(fenced_after(100), WAIT, WAIT + 1 + 1), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
 
 /* The peer may be writing heartbeats that no node can see. */
 CASE(poison_pill_wait_restarts_after_unreadable_slot, armed, stop_heartbeats(3, TKO + 1),
      m.slot[2].result = QD_SLOT_CORRUPT, cycles(WAIT), assert_false(peer_state(3)->fenced),
-     m.slot[2].result = QD_SLOT_OK, assert_in_range(fenced_after(100), WAIT, WAIT + 1))
+     m.slot[2].result = QD_SLOT_OK, is_between(fenced_after(100), WAIT, WAIT + 1))
 
 /* Reads that do not complete prove nothing. The next one that does shows that no heartbeat was
  * written in the meantime. */
@@ -207,7 +207,7 @@ TEST(poison_pill_request_runs_no_agent_and_waits_full_time, armed)
 	m.s.params.fencing = false;
 	ask(3, true);
 	m.heartbeating &= ~qd_bit(3); /* the peer obeys its eviction */
-	assert_in_range(fenced_after(100), WAIT, WAIT + 2);
+	is_between(fenced_after(100), WAIT, WAIT + 2);
 	assert_int_equal(m.fences, 0);
 	assert_int_equal(qd_fence_check(&m.s, 3, true), QD_FENCE_STATUS_DONE);
 }
@@ -331,10 +331,10 @@ TEST(fencing_is_retried_with_delay_after_repeated_false_success, master_fencing_
 		writes_again(PEER_INCARNATION(3));
 		cycle();
 	}
-	assert_in_range(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1, 10);
-	assert_in_range(m.fences, 2, 3);
+	is_between(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1, 10);
+	is_between(m.fences, 2, 3);
 	cycles(2000 / INTERVAL);
-	assert_in_range(m.fences, 3, 4);
+	is_between(m.fences, 3, 4);
 }
 
 TEST(manual_fence_ack_is_rejected_while_peer_writes_heartbeats, master)

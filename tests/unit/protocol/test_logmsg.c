@@ -22,9 +22,9 @@ TEST(every_log_message_has_text_and_level)
 		struct qd_logmsg msg = { .id = (enum qd_logmsg_id)id, .node = 3, .a = 1, .b = 2 };
 		size_t size = qd_logmsg_format(&msg, NULL, text, sizeof(text));
 
-		assert_in_range(size, 5, sizeof(text) - 1);
+		is_between(size, 5, sizeof(text) - 1);
 		assert_int_equal(strlen(text), size);
-		assert_in_range(qd_logmsg_level(&msg), LOG_EMERG, LOG_DEBUG);
+		is_between(qd_logmsg_level(&msg), LOG_EMERG, LOG_DEBUG);
 	}
 }
 
@@ -163,8 +163,8 @@ TEST(death_and_fencing_are_logged_at_least_as_warning)
 	};
 
 	for (unsigned i = 0; i < sizeof(ids) / sizeof(ids[0]); i++)
-		assert_in_range(qd_logmsg_level(&(struct qd_logmsg){ .id = ids[i] }), LOG_EMERG,
-				LOG_WARNING);
+		is_between(qd_logmsg_level(&(struct qd_logmsg){ .id = ids[i] }), LOG_EMERG,
+			   LOG_WARNING);
 }
 
 TEST(log_messages_about_waiting_name_the_remedy)
@@ -216,8 +216,8 @@ TEST(every_vote_state_and_reason_has_text)
 		assert_string_not_equal(qd_vote_reason_text((enum qd_vote_reason)vote_reason),
 					"unknown");
 		/* The event log must not cut off the remedy. */
-		assert_in_range(strlen(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, vote_reason)), 1,
-				QD_EVENT_TEXT_LEN - 1);
+		is_between(strlen(line(QD_LOGMSG_VOTE, 2, QD_VOTE_WITHDRAWN, vote_reason)), 1,
+			   QD_EVENT_TEXT_LEN - 1);
 		for (unsigned other = 0; other < vote_reason; other++)
 			assert_string_not_equal(
 				qd_vote_reason_text((enum qd_vote_reason)vote_reason),
@@ -234,7 +234,7 @@ TEST(every_vote_reason_has_a_short_unique_code)
 		const char *code = qd_vote_reason_code((enum qd_vote_reason)vote_reason);
 
 		assert_non_null(code);
-		assert_in_range(strlen(code), 1, 27);
+		is_between(strlen(code), 1, 27);
 		assert_int_equal(strspn(code, "abcdefghijklmnopqrstuvwxyz-"), strlen(code));
 		for (unsigned other = 0; other < vote_reason; other++)
 			assert_string_not_equal(code,
@@ -261,7 +261,7 @@ TEST(unknown_log_message_id_yields_empty_text)
 
 	assert_int_equal(qd_logmsg_format(&msg, NULL, text, sizeof(text)), 0);
 	assert_string_equal(text, "");
-	assert_in_range(qd_logmsg_level(&msg), LOG_EMERG, LOG_DEBUG);
+	is_between(qd_logmsg_level(&msg), LOG_EMERG, LOG_DEBUG);
 	assert_string_equal(qd_vote_reason_text((enum qd_vote_reason)9999), "unknown");
 }
 

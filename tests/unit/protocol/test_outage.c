@@ -146,7 +146,7 @@ static uint64_t time_until_fencing_ms(bool answers)
 
 /* The probe, its answer and the end of the delay each take up to one tick. */
 #define fences_after(answers, ms) \
-	assert_in_range(time_until_fencing_ms(answers), (ms), (ms) + 3 * INTERVAL)
+	is_between(time_until_fencing_ms(answers), (ms), (ms) + 3 * INTERVAL)
 #define never_fences() is(time_until_fencing_ms(/* answers */ true), UINT64_MAX)
 
 static void is_fencing(void)

@@ -166,7 +166,7 @@ TEST(legacy_29_heuristic_defaults_are_valid_for_all_timings, empty)
 					       .consensus_ms = 4 * cycle_interval_ms };
 
 			qd_score_init(&score, &config, &p, NEXT);
-			assert_in_range(score.heuristic[0].interval_ms, 100, 2000);
+			is_between(score.heuristic[0].interval_ms, 100, 2000);
 			assert_int_equal(score.heuristic[0].timeout_ms,
 					 score.heuristic[0].interval_ms);
 		}

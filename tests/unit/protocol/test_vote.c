@@ -70,7 +70,7 @@ TEST(lone_node_votes_only_vote_expiry_wait_after_corosync_start, fresh)
 	m.heartbeating = m.following = 0;
 	while (m.votes[1] == 0 && m.tick_ms < start_ms + 2 * VOTE_EXPIRY_WAIT)
 		cycle();
-	assert_in_range(m.tick_ms - start_ms, VOTE_EXPIRY_WAIT, VOTE_EXPIRY_WAIT + 3 * INTERVAL);
+	is_between(m.tick_ms - start_ms, VOTE_EXPIRY_WAIT, VOTE_EXPIRY_WAIT + 3 * INTERVAL);
 }
 
 /* The CMAN node may have restarted too, and cannot report that. Node 1 may still count both. */

@@ -208,7 +208,7 @@ TEST(status_of_the_largest_snapshot_fits_in_one_reply, setup)
 	for (size_t i = 0; i < sizeof(bytes) / sizeof(bytes[0]); i++) {
 		snapshot_fill_longest(&snapshot, bytes[i]);
 		(void)json_object_put(request_json("status"));
-		assert_in_range(strlen(reply), 40000, STATUS_REPLY_MAX - 1);
+		is_between(strlen(reply), 40000, STATUS_REPLY_MAX - 1);
 	}
 }
 

@@ -225,9 +225,9 @@ TEST(status_fits_into_its_terminal, setup)
 
 	(void)snprintf(snapshot.node[2].name, sizeof(snapshot.node[2].name), "n3");
 	for (unsigned width = SCREEN_WIDTH_MIN; width <= 132; width++)
-		assert_in_range(longest_line(screen(width, false)), 10, width);
+		is_between(longest_line(screen(width, false)), 10, width);
 	(void)snprintf(snapshot.node[2].name, sizeof(snapshot.node[2].name), "%s", longname);
-	assert_in_range(longest_line(screen(SCREEN_WIDTH, false)), 10, SCREEN_WIDTH);
+	is_between(longest_line(screen(SCREEN_WIDTH, false)), 10, SCREEN_WIDTH);
 }
 
 TEST(status_uses_color_only_if_requested, setup)

@@ -266,7 +266,7 @@ TEST(log_truncates_long_line, log_setup)
 	text[sizeof(text) - 1] = '\0';
 	init(false, false);
 	log_line(LOG_INFO, "%s", text);
-	assert_in_range(strlen(syslog_text()), 500, 600);
+	is_between(strlen(syslog_text()), 500, 600);
 }
 
 static bool file_has(const char *path, const char *needle)

@@ -26,7 +26,7 @@ static void byte_read(int fd, void *data)
 	call_record(*(const char *)data);
 }
 
-static void stop(int fd, void *data)
+static void stop_now(int fd, void *data)
 {
 	(void)fd;
 	(void)data;
@@ -37,14 +37,14 @@ static void stop(int fd, void *data)
 static void stop_later(int fd, void *data)
 {
 	byte_read(fd, data);
-	loop_later(&loop, stop, NULL);
+	loop_later(&loop, stop_now, NULL);
 }
 
 static void other_remove(int fd, void *data)
 {
 	byte_read(fd, data);
 	loop_remove(&loop, second[0]);
-	loop_later(&loop, stop, NULL);
+	loop_later(&loop, stop_now, NULL);
 }
 
 static void end(void)
@@ -77,8 +77,8 @@ TEST(loop_skips_callback_removed_in_same_iteration, begin)
 }
 
 CASE(loop_runs_no_callback_after_stop, begin,
-     is(loop_add(&loop, first[0], LOOP_FIRST, stop, NULL), 0),
-     is(loop_add(&loop, second[0], LOOP_FIRST, stop, NULL), 0), loop_run(&loop),
+     is(loop_add(&loop, first[0], LOOP_FIRST, stop_now, NULL), 0),
+     is(loop_add(&loop, second[0], LOOP_FIRST, stop_now, NULL), 0), loop_run(&loop),
      assert_string_equal(called, "."))
 
 static void event_count(int fd, void *data)
@@ -87,7 +87,7 @@ static void event_count(int fd, void *data)
 	if (strlen(called) < 3)
 		assert_int_equal(eventfd_write(fd, 1), 0);
 	else
-		loop_later(&loop, stop, NULL);
+		loop_later(&loop, stop_now, NULL);
 }
 
 /*
@@ -111,8 +111,8 @@ TEST(loop_calls_once_for_each_event, begin)
 
 TEST(loop_add_fails_for_invalid_descriptor_or_full_table, begin)
 {
-	assert_true(loop_add(&loop, -1, LOOP_LAST, stop, NULL) < 0);
+	assert_true(loop_add(&loop, -1, LOOP_LAST, stop_now, NULL) < 0);
 	for (unsigned i = 0; i < LOOP_FDS; i++)
-		loop.call[i].fn = stop;
-	assert_true(loop_add(&loop, first[0], LOOP_LAST, stop, NULL) < 0);
+		loop.call[i].fn = stop_now;
+	assert_true(loop_add(&loop, first[0], LOOP_LAST, stop_now, NULL) < 0);
 }

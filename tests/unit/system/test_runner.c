@@ -20,7 +20,7 @@ TEST(runner_reports_exit_status, setup)
 CASE(runner_command_killed_by_signal_is_reported, setup, shell_run("kill -USR1 $$", NULL, 5000),
      is(seen.last.end, RUNNER_SIGNALED), is(seen.last.code, SIGUSR1))
 CASE(runner_reports_missing_program_as_exit_127, setup, command.agent = "fence_of_nobody",
-     assert_in_range(command_run(RUNNER_ANY), RUNNER_HEURISTICS, RUNNER_SLOTS - 1),
+     is_between(command_run(RUNNER_ANY), RUNNER_HEURISTICS, RUNNER_SLOTS - 1),
      is(seen.last.end, RUNNER_EXITED), is(seen.last.code, 127),
      has(seen.output, "fence_of_nobody: not found"))
 CASE(runner_finds_program_in_path_and_reports_its_status, setup, command.agent = "id",
