@@ -88,7 +88,7 @@ static int load_value(struct cman_stack *s, const char *key, unsigned i, struct 
 	else if (keys[i].kind == ADDRESSES)
 		node->addresses[0] = text_member_address(text);
 	else
-		(void)snprintf(at, keys[i].size, "%s", text);
+		(void)snprintf(at, keys[i].size, "%.*s", (int)keys[i].size - 1, text);
 	node->named |= at == node->name && keys[i].kind == TEXT;
 	return 0;
 }

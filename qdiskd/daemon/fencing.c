@@ -5,6 +5,7 @@
  */
 #include "fencing.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <syslog.h>
@@ -174,6 +175,8 @@ static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnati
 					 .dropped_by_quorum =
 						 dropped_by_quorum(&d->engine.state, node_id) };
 
+	assert(node_id >= 1);
+	assert(node_id <= QD_NODE_MAX);
 	d->fencing.running[node_id - 1] = incarnation;
 	d->fencing.superseded &= ~qd_bit(node_id);
 	d->fencing.first_hand &= ~qd_bit(node_id);

@@ -2,6 +2,7 @@
 /* Divides a timeline into incidents; see incident.h. */
 #include "incident.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "node_state.h"
@@ -81,6 +82,8 @@ static void health_update(struct health *h, const struct timeline *s, uint32_t a
 	const struct timeline_event *e = &s->event[at];
 	const uint32_t writer = e->data.writer;
 
+	assert(writer >= 1);
+	assert(writer <= QD_NODE_MAX);
 	h->running = running_after(h->running, e);
 	h->missed_by[writer - 1] = (h->missed_by[writer - 1] | event_losses(e)) & ~event_returns(e);
 	if (event_is(e, "node-fenced stopping "))

@@ -130,4 +130,4 @@ TEST(failed_check_drops_the_last_result_and_is_repeated, setup)
 }
 
 CASE(check_that_a_stuck_process_prevents_counts_as_failed, setup, is(pass(1), 1), strays = 1,
-     is(pass(310), 0), assert_non_null(d.snapshot.check_missing))
+     is(pass(310), 0), assert_true(d.snapshot.check_missing != NULL))
