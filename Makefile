@@ -16,8 +16,11 @@ schemadir     ?= $(prefix)/share/cluster
 mandir        ?= $(prefix)/share/man
 ocfdir        ?= $(prefix)/lib/ocf/resource.d
 unitdir       ?= $(prefix)/lib/systemd/system
-logrotatedir  ?= /etc/logrotate.d
+sysconfdir    ?= $(if $(own_prefix),$(prefix))/etc
+logrotatedir  ?= $(sysconfdir)/logrotate.d
 completiondir ?= $(datadir)/bash-completion/completions
+# Not empty if other programs do not search the prefix.
+own_prefix = $(filter-out /usr /usr/,$(prefix))
 
 comma := ,
 B ?= build
@@ -60,8 +63,9 @@ ifndef SANITIZE
   HARDEN += $(if $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null 2>/dev/null | grep -w _FORTIFY_SOURCE),,-D_FORTIFY_SOURCE=2)
 endif
 all_cflags = -std=gnu11 $(WARN) $(HARDEN) $(CFLAGS)
-all_cppflags = -D_GNU_SOURCE -DQD_VERSION='"$(VERSION)"' -DQD_LIBEXECDIR='"$(libexecdir)"' \
-	-DQD_HEURISTICSDIR='"$(heuristicsdir)"' -Iinclude -iquote qdiskd -iquote cman-shim $(xml_cflags) \
+paths = -DQD_SBINDIR='"$(sbindir)"' -DQD_LIBEXECDIR='"$(libexecdir)"' -DQD_HEURISTICSDIR='"$(heuristicsdir)"'
+all_cppflags = -D_GNU_SOURCE -DQD_VERSION='"$(VERSION)"' $(paths) \
+	-Iinclude -iquote qdiskd -iquote cman-shim $(xml_cflags) \
 	$(pacemaker_cflags) $(CPPFLAGS)
 all_ldflags = -pie -Wl,-z,relro,-z,now,--as-needed $(LDFLAGS)
 ifdef SANITIZE
@@ -119,8 +123,13 @@ $B/obj/%.o: %.c Makefile
 	$(Q)mkdir -p $(@D)
 	$(Q)$(CC) $(all_cppflags) $(all_cflags) $(extra_cppflags) -MMD -MP -c -o $@ $<
 
-# A new version recompiles only the files that use it.
-$(call obj,$(shell grep -rlw --include='*.c' QD_VERSION qdiskd mkqdisk cman-shim tests)): qdiskd/VERSION
+# A new version or another installation directory recompiles only the files that use it.
+objects_using = $(call obj,$(shell grep -rlwE --include='*.c' '$(1)' qdiskd mkqdisk cman-shim tests))
+$(call objects_using,QD_VERSION): qdiskd/VERSION
+$(call objects_using,QD_(SBIN|LIBEXEC|HEURISTICS)DIR): $B/paths
+$B/paths: FORCE
+	$(Q)mkdir -p $(@D); echo $(paths) | cmp -s - $@ || echo $(paths) >$@
+FORCE:
 
 # $(call link,LIBRARIES): link the objects and archives among the prerequisites, then LIBRARIES.
 define link
@@ -285,54 +294,79 @@ html:
 
 # ---- Install ----
 
-.PHONY: install
+# installed_files and installed_pcs_files list the files with the following functions, which install
+# them. For "make uninstall", the same functions remove them.
+#
+#	$(call put,MODE,FILES,DIRECTORY)   copies of the files
+#	$(call put_text,MODE,FILE,PATH)    a copy that names the chosen directories instead of the defaults
+#	$(call put_link,TARGET,PATH)       a symbolic link
+#	$(call put_made,MODE,COMMAND,PATH) the file that COMMAND writes; PATH is appended to COMMAND
+put = $(Q)$(INSTALL) -D -m $(1) -t $(DESTDIR)$(3) $(2)
+put_made = $(Q)$(INSTALL) -D /dev/null $(DESTDIR)$(3) && $(2) $(DESTDIR)$(3) && chmod $(1) $(DESTDIR)$(3)
+put_link = $(Q)ln -sf $(1) $(DESTDIR)$(2)
+put_text = $(call put_made,$(1),$(relocate) $(2) >,$(3))
+put_texts = $(foreach f,$(2),$(call put_text,$(1),$f,$(3)/$(notdir $f))$(newline))
+uninstall: put = $(Q)rm -f $(addprefix $(DESTDIR)$(3)/,$(notdir $(2)))
+uninstall: put_made = $(Q)rm -f $(DESTDIR)$(3)
+uninstall: put_link = $(Q)rm -f $(DESTDIR)$(2)
+
+# A script that extends its PATH also finds our programs. "t" keeps a new path from being replaced again.
+relocate = sed 's|^PATH=$$PATH:|&$(sbindir):|; t; s|/usr/sbin/qdisk|$(sbindir)/qdisk|; t; \
+	s|/usr/libexec/qdisk|$(libexecdir)|; t; s|/usr/share/qdisk/heuristics|$(heuristicsdir)|; t; \
+	s|/usr/share/qdisk|$(datadir)/qdisk|; t; \
+	s|@prefix@|$(prefix)|; s|@libdir@|$(libdir)|; s|@includedir@|$(includedir)|; s|@VERSION@|$(VERSION)|'
+# $(call relink,PROGRAM): in the build directory, these programs look for libcman beside themselves.
+relink = $(CC) $(all_cflags) $(all_ldflags) $(call obj,$($(1)_main)) $B/libqdisk.a -L$B -lcman $(libs) \
+	$(if $(own_prefix),-Wl$(comma)-rpath$(comma)$(libdir)) -o
+
+define installed_files
+	$(call put,755,$(addprefix $B/,qdiskd qdisk-tool fence_qdisk mkqdisk ccs_config_validate),$(sbindir))
+	$(foreach p,$(old_programs),$(call put_made,755,$(call relink,$p),$(sbindir)/$p)$(newline))
+	$(call put,755,$B/check_qdisk,$(pluginsdir))
+	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper query-device setup-helper),$(libexecdir))
+	$(call put_texts,755,$(scripts:%=$B/%) qdiskd/packages/qdisk-package-hook,$(libexecdir))
+	$(call put,644,cman-shim/ccs/cluster.rng,$(schemadir))
+	$(call put,644,$B/libcman.so.3.0,$(libdir))
+	$(call put_link,libcman.so.3.0,$(libdir)/libcman.so.3)
+	$(call put_link,libcman.so.3,$(libdir)/libcman.so)
+	$(call put,644,include/libcman.h,$(includedir))
+	$(call put_text,644,cman-shim/libcman/libcman.pc.in,$(libdir)/pkgconfig/libcman.pc)
+	$(call put,755,$(addprefix heuristics/qdisk-,$(heuristics)),$(heuristicsdir))
+	$(call put,644,heuristics/qdisk-common,$(heuristicsdir))
+	$(call put_text,755,heuristics/ocf-health,$(ocfdir)/qdisk/health)
+	$(call put_texts,644,$(wildcard qdiskd/*.service qdiskd/packages/metrics/qdisk-metrics.*),$(unitdir))
+	$(call put,644,$(addprefix qdiskd/packages/metrics/,qdisk.rules.yml qdisk-board.json),$(datadir)/qdisk/metrics)
+	$(call put_texts,755,qdiskd/packages/events/mail,$(datadir)/qdisk/events)
+	$(call put,644,qdiskd/packages/ansible/qdisk.yml,$(datadir)/qdisk/ansible)
+	$(call put_text,644,qdiskd/packages/qdisk.logrotate,$(logrotatedir)/qdisk)
+	$(call put_text,644,qdiskd/packages/completion.bash,$(completiondir)/qdisk-tool)
+	$(call put_link,qdisk-tool,$(completiondir)/qdiskd)
+	$(call put_link,qdisk-tool,$(completiondir)/mkqdisk)
+	$(foreach s,3 5 7 8,$(call put_texts,644,$(wildcard man/*.$s),$(mandir)/man$s))
+	$(foreach h,$(heuristics),$(call put_made,644,echo .so man7/qdisk-heuristics.7 >,$(mandir)/man8/qdisk-$h.8)$(newline))
+endef
+heuristics := ping link san owner
+own_dirs = $(libexecdir) $(heuristicsdir) $(addprefix $(datadir)/qdisk,/metrics /events /ansible /) \
+	$(ocfdir)/qdisk $(sysconfdir)/qdisk/events.d $(sysconfdir)/qdisk
+
+.PHONY: install uninstall
 install: all
-	$(INSTALL) -d $(DESTDIR)$(sbindir) $(DESTDIR)$(libexecdir) $(DESTDIR)$(libdir) \
-		$(DESTDIR)$(includedir) $(DESTDIR)$(heuristicsdir) $(DESTDIR)$(unitdir) \
-		$(DESTDIR)$(mandir)/man3 $(DESTDIR)$(mandir)/man5 $(DESTDIR)$(mandir)/man7 $(DESTDIR)$(mandir)/man8
-	$(INSTALL) -m 755 $B/qdiskd $B/qdisk-tool $B/fence_qdisk $B/mkqdisk $B/ccs_config_validate $(DESTDIR)$(sbindir)
-	$(foreach p,$(old_programs),$(CC) $(all_cflags) $(all_ldflags) -o $(DESTDIR)$(sbindir)/$p \
-		$(call obj,$($p_main)) $B/libqdisk.a -L$B -lcman $(libs) &&) true
-	$(INSTALL) -D -m 755 $B/check_qdisk $(DESTDIR)$(pluginsdir)/check_qdisk
-	$(INSTALL) -m 755 $(addprefix $B/,qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-setup-helper $(scripts)) \
-		qdiskd/packages/qdisk-package-hook $(DESTDIR)$(libexecdir)
-	$(INSTALL) -d $(DESTDIR)$(schemadir)
-	$(INSTALL) -m 644 cman-shim/ccs/cluster.rng $(DESTDIR)$(schemadir)
-	$(INSTALL) -m 644 $B/libcman.so.3.0 $(DESTDIR)$(libdir)
-	ln -sf libcman.so.3.0 $(DESTDIR)$(libdir)/libcman.so.3
-	ln -sf libcman.so.3 $(DESTDIR)$(libdir)/libcman.so
-	$(INSTALL) -m 644 include/libcman.h $(DESTDIR)$(includedir)
-	sed 's|@prefix@|$(prefix)|; s|@libdir@|$(libdir)|; s|@includedir@|$(includedir)|; s|@VERSION@|$(VERSION)|' \
-		cman-shim/libcman/libcman.pc.in > $B/libcman.pc
-	$(INSTALL) -d $(DESTDIR)$(libdir)/pkgconfig
-	$(INSTALL) -m 644 $B/libcman.pc $(DESTDIR)$(libdir)/pkgconfig
-	$(INSTALL) -m 755 heuristics/qdisk-ping heuristics/qdisk-link heuristics/qdisk-san \
-		heuristics/qdisk-owner $(DESTDIR)$(heuristicsdir)
-	$(INSTALL) -m 644 heuristics/qdisk-common $(DESTDIR)$(heuristicsdir)
-	$(INSTALL) -D -m 755 heuristics/ocf-health $(DESTDIR)$(ocfdir)/qdisk/health
-	sed 's|/usr/sbin/qdisk|$(sbindir)/qdisk|' qdiskd/qdiskd.service > $B/qdiskd.service
-	$(INSTALL) -m 644 $B/qdiskd.service $(DESTDIR)$(unitdir)
-	sed 's|/usr/libexec/qdisk|$(libexecdir)|' qdiskd/qdisk-unfence.service > $B/qdisk-unfence.service
-	sed 's|/usr/libexec/qdisk|$(libexecdir)|' qdiskd/qdisk-relay.service > $B/qdisk-relay.service
-	$(INSTALL) -m 644 $B/qdisk-relay.service $B/qdisk-unfence.service $(DESTDIR)$(unitdir)
-	for u in service timer; do sed 's|/usr/sbin/qdisk-tool|$(sbindir)/qdisk-tool|' \
-		qdiskd/packages/metrics/qdisk-metrics.$$u > $B/qdisk-metrics.$$u && \
-		$(INSTALL) -m 644 $B/qdisk-metrics.$$u $(DESTDIR)$(unitdir); done
-	$(INSTALL) -d $(DESTDIR)$(datadir)/qdisk/metrics
-	$(INSTALL) -m 644 qdiskd/packages/metrics/qdisk.rules.yml qdiskd/packages/metrics/qdisk-board.json \
-		$(DESTDIR)$(datadir)/qdisk/metrics
-	$(INSTALL) -D -m 755 qdiskd/packages/events/mail $(DESTDIR)$(datadir)/qdisk/events/mail
-	$(INSTALL) -D -m 644 qdiskd/packages/ansible/qdisk.yml $(DESTDIR)$(datadir)/qdisk/ansible/qdisk.yml
-	$(INSTALL) -d $(DESTDIR)/etc/qdisk/events.d
-	$(INSTALL) -D -m 644 qdiskd/packages/qdisk.logrotate $(DESTDIR)$(logrotatedir)/qdisk
-	$(INSTALL) -D -m 644 qdiskd/packages/completion.bash $(DESTDIR)$(completiondir)/qdisk-tool
-	ln -sf qdisk-tool $(DESTDIR)$(completiondir)/qdiskd
-	ln -sf qdisk-tool $(DESTDIR)$(completiondir)/mkqdisk
-	for s in 3 5 7 8; do for m in man/*.$$s; do [ ! -e "$$m" ] || \
-		$(INSTALL) -m 644 "$$m" $(DESTDIR)$(mandir)/man$$s; done; done
-	echo '.so man7/qdisk-heuristics.7' > $B/heuristic-link.8
-	for h in ping link san owner; do \
-		$(INSTALL) -m 644 $B/heuristic-link.8 $(DESTDIR)$(mandir)/man8/qdisk-$$h.8 || exit; done
+	$(installed_files)
+ifeq ($(own_prefix),)
+	$(Q)$(INSTALL) -d $(DESTDIR)$(sysconfdir)/qdisk/events.d
+else
+	@echo 'Installed in $(prefix). To make systemd, Pacemaker and logrotate find their files,'
+	@echo 'see "Installing without packages" in qdiskd/packages/README.'
+endif
+
+# A running qdiskd cannot fence without its helpers. The configuration, state and logs are kept.
+uninstall:
+	$(Q)! find /proc/[0-9]*/exe -lname "$$(realpath -m $(DESTDIR)$(sbindir))/qdiskd*" 2>/dev/null | grep -q . || \
+		{ echo "qdiskd is running; run 'systemctl stop qdiskd' first. Nothing was removed." >&2; exit 1; }
+	$(installed_files)
+	$(installed_pcs_files)
+	$(Q)for d in $(addprefix $(DESTDIR),$(own_dirs) $(pcs_dirs)); do \
+		[ ! -d $$d ] || rmdir --ignore-fail-on-non-empty $$d || exit; done
 
 include qdiskd/packages/packages.mk
 
@@ -344,10 +378,13 @@ help:
 	@echo '  all             build the programs (default); CC= CFLAGS= LDFLAGS= V=1 WERROR=1 SANITIZE=address,undefined'
 	@echo '  install         install them; DESTDIR= prefix= sbindir= libdir= and others are respected'
 	@echo '  install-pcs     install the files that make pcs and Proxmox VE work with qdiskd'
+	@echo '  uninstall       remove what these two have installed; give it the same directories'
 	@echo '  html            the manual for a browser, in build/html'
 	@echo '  dist            the source archive, in build/dist'
+	@echo '  dsc             the Debian source package, in build/dsc'
 	@echo '  deb             packages for this release of Debian or Ubuntu, in build/deb'
 	@echo '  rpm             RPM packages, in build/rpm; they have not been tested on RHEL'
+	@echo '  release-files   collect the files of the release TAG= in build/release; see qdiskd/packages/README'
 	@echo '  clean           remove build/'
 	@echo '  help            print this list'
 	@echo
@@ -373,6 +410,6 @@ help:
 	@echo '  service         compare a service with and without a quorum disk under single faults; hours; CASES= selects'
 	@echo '  soak-vm         self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
 	@echo '  soak            run all long tests; many hours. SOAK= selects: model sample sim memory cman random'
-	@echo '                  tasks days everyday pairs rounds reproducible machines debian12'
+	@echo '                  tasks days everyday pairs rounds reproducible sbuild machines debian12'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

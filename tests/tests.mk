@@ -32,7 +32,6 @@ $T/model: $(call obj,$(sort $(wildcard tests/sim/model/*.c))) $T/sim.a $B/libqdi
 
 # Record the commit, so that the report of a failing seed can name it. When the commit changes, only
 # the file that prints it is recompiled.
-FORCE:
 $B/commit.h: FORCE
 	$(Q)mkdir -p $(@D); commit=$$(test -e .git && git describe --always --dirty 2>/dev/null) || commit=unknown; \
 		echo "#define SIM_COMMIT \"$$commit\"" >$@.new; \
@@ -93,7 +92,7 @@ check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(so
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
 	discover probe pacemaker host texts liveness_msg cpg data
 check_fuzz := tests/fuzz/smoke.sh
-check_elsewhere := tests/system/machines/dist.sh tests/system/machines/rpm.sh tests/sim/processors.sh
+check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm) tests/sim/processors.sh
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so only virtual machine tests may run beside them.
 # check-all runs a part of one of them.
@@ -249,7 +248,7 @@ define whole_soak
 	$(call parts,soak,tasks days everyday pairs)
 	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
 	$(Q)$(submake) soak SOAK=rounds TESTS="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
-	$(soak_reproducible)
+	$(call parts,soak,reproducible sbuild)
 	$(Q)$(submake) check-debian13
 	$(call parts,soak,machines debian12)
 endef
@@ -354,6 +353,13 @@ define soak_reproducible
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)tests/lib/tools/packages.sh --deb
 	$(Q)$(run) -t 3600 tests/system/machines/reproducible.sh
+endef
+
+# Build the source package with sbuild: on Debian unstable, on a 32-bit machine, and as a cross build.
+define soak_sbuild
+	$(Q)tests/lib/tools/packages.sh --sbuild
+	$(Q)$(submake) dsc
+	$(Q)$(as_root) TESTS_TELL=1 $(run) -t 7200 tests/system/machines/sbuild.sh
 endef
 
 soak_debian12 = $(call on_debian,bookworm)

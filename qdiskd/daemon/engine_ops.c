@@ -230,7 +230,7 @@ static int parts_open(struct daemon *d)
 		      &d->aio);
 
 	if (rc == 0)
-		rc = runner_open(&d->runner, QD_HEURISTICSDIR);
+		rc = runner_open(&d->runner, QD_SBINDIR ":" QD_HEURISTICSDIR);
 	if (rc == 0)
 		rc = fence_open(&d->fence, &d->runner, fencing_on_result, fencing_on_message, d);
 	if (rc == 0)

@@ -39,7 +39,7 @@ bool command_run_and_wait(struct runner_command command, char *ret_output, size_
 {
 	struct outcome o = { .output = ret_output, .output_size = output_size };
 	struct runner runner;
-	int rc = runner_open(&runner, QD_HEURISTICSDIR);
+	int rc = runner_open(&runner, QD_SBINDIR ":" QD_HEURISTICSDIR);
 
 	ret_output[0] = '\0';
 	command.keep_output = true;

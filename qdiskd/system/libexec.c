@@ -7,10 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#ifndef QD_LIBEXECDIR
-#define QD_LIBEXECDIR "/usr/libexec/qdisk"
-#endif
-
 /* A directory that contains this helper is assumed to contain all of them. */
 #define MARKER_PROGRAM "qdisk-readconf"
 

@@ -30,7 +30,7 @@
 #define KEY_SPAWNED (UINT64_MAX - 1)
 #define KEY_OUTPUT  0x100u
 
-int runner_open(struct runner *r, const char *heuristics_dir)
+int runner_open(struct runner *r, const char *own_dirs)
 {
 	struct epoll_event e = { .events = EPOLLIN, .data.u64 = KEY_TIMER };
 	int n, error;
@@ -39,8 +39,8 @@ int runner_open(struct runner *r, const char *heuristics_dir)
 	r->epoll_fd = r->timer_fd = r->request_fd = r->result_fd = -1;
 	for (uint32_t i = 0; i < RUNNER_SLOTS; i++)
 		r->slot[i].pid_fd = r->slot[i].output_fd = -1;
-	n = snprintf(r->path, sizeof(r->path), "PATH=%s%s%s", SYSTEM_PATH,
-		     heuristics_dir ? ":" : "", heuristics_dir ? heuristics_dir : "");
+	n = snprintf(r->path, sizeof(r->path), "PATH=%s%s%s", SYSTEM_PATH, own_dirs ? ":" : "",
+		     own_dirs ? own_dirs : "");
 	if (n < 0 || (size_t)n >= sizeof(r->path))
 		return -ENAMETOOLONG;
 	r->epoll_fd = epoll_create1(EPOLL_CLOEXEC);

@@ -124,10 +124,11 @@ struct runner {
 /**
  * Initialize the runner and make this process a child subreaper.
  *
- * @param heuristics_dir  appended to the commands' PATH, /usr/sbin:/usr/bin:/sbin:/bin; may be NULL
+ * @param own_dirs  directories, separated by colons, that are appended to the commands' PATH,
+ *                  /usr/sbin:/usr/bin:/sbin:/bin; may be NULL
  * @return 0, -ENAMETOOLONG, or another negative errno
  */
-int runner_open(struct runner *r, const char *heuristics_dir);
+int runner_open(struct runner *r, const char *own_dirs);
 
 /** Kill all running commands and release the runner. Does not wait and calls no callbacks. */
 void runner_close(struct runner *r);

@@ -368,7 +368,8 @@ void tool_check_units(struct check_report *report)
 		unit_order_check(systemctl.stream, report);
 		(void)command_pipe_close(&systemctl);
 	}
-	if (access("/usr/sbin/pcs", F_OK) == 0 && access("/usr/sbin/qdisk-pcs", F_OK) != 0)
+	if ((access("/usr/sbin/pcs", F_OK) == 0 || access("/usr/bin/pcs", F_OK) == 0) &&
+	    access(QD_SBINDIR "/qdisk-pcs", F_OK) != 0)
 		check_add_finding(
 			report, QD_SEV_WARNING, "pcs-package", "install the package qdisk-pcs",
 			"pcs is installed without qdisk-pcs, so it cannot stop or start a "

@@ -7,7 +7,7 @@
 # Except with --build, their services are neither started nor enabled. On other systems, it only names
 # the missing programs and libraries, and fails if there are any.
 #
-#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html | --rig]
+#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html | --rig | --sbuild]
 #
 #	--demo      for `make demo`: a compiler, libraries and corosync
 #	(none)      for `make check`
@@ -15,6 +15,7 @@
 #	--lint      for `make check` and `make lint`
 #	--coverage  for `make check` and `make coverage`
 #	--bench     for `make check`, and the solutions that `make bench` compares
+#	--sbuild    for `make soak SOAK=sbuild`
 #	--deb       for `make deb`
 #	--html      for `make html`
 #	--machines  for the host side of `make check-debian13`
@@ -55,6 +56,7 @@ case ${1:-} in
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
 --lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
+--sbuild) want="$git dpkg-dev binutils mmdebstrap arch-test sbuild uidmap" ;;
 --coverage) want="$test llvm acl" ;;
 --all) want="$test git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
 *) want=$test ;;

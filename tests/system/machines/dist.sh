@@ -33,7 +33,7 @@ commit() {
 # ascending VERSION...: both package managers must consider each version newer than the one before.
 ascending() {
 	while [ $# -gt 1 ]; do
-		dpkg --compare-versions "$1~debian13" lt "$2~debian13" || { diag "dpkg: $1 >= $2"; return 1; }
+		dpkg --compare-versions "$1-1~debian13" lt "$2-1~debian13" || { diag "dpkg: $1 >= $2"; return 1; }
 		[ "$(rpm --eval "%{lua:print(rpm.vercmp('$1', '$2'))}")" = -1 ] || { diag "rpm: $1 >= $2"; return 1; }
 		shift
 	done

@@ -13,19 +13,25 @@ trap 'rm -rf "$dir"' EXIT
 
 # files DIRECTORY: list its files, ignoring the expected differences between RPM and "make install".
 files() {
-	(cd "$1" && find . ! -type d) | sed 's/\.gz$//; s|/usr/lib64/|/usr/lib/|' |
+	(cd "$1" && find . ! -type d) | sed 's/\.gz$//; s|/usr/lib64/|/usr/lib/|; s|/usr/bin/|/usr/sbin/|' |
 		grep -vE '/\.build-id/|/usr/share/(doc|licenses)/' | sort
 }
 
 has_what_is_installed() {
 	# Optimization does not affect the file lists, and starts_once.sh runs the unit tests.
-	make rpm RPMBUILD_FLAGS="--nocheck --define 'optflags -O0'" > "$dir/log" 2>&1 ||
+	# Fedora keeps all programs in /usr/bin.
+	make rpm RPMBUILD_FLAGS="--nocheck --define 'optflags -O0' --define '_sbindir /usr/bin'" > "$dir/log" 2>&1 ||
 		{ sed 's/^/# /' "$dir/log"; return 1; }
 	for package in build/rpm/RPMS/*/*.rpm; do
 		rpm2cpio "$package" | (mkdir -p "$dir/rpm" && cd "$dir/rpm" && cpio -idm --quiet) || return
 	done
 	make -s install install-pcs DESTDIR="$dir/make" > "$dir/log" 2>&1 &&
 		diff <(files "$dir/rpm") <(files "$dir/make") | sed 's/^/# /' && [ "${PIPESTATUS[0]}" = 0 ]
+}
+
+units_use_usr_bin() {
+	grep -q '^ExecStart=/usr/bin/qdiskd ' "$dir/rpm/usr/lib/systemd/system/qdiskd.service" &&
+		! grep -rl /usr/sbin/qdisk "$dir/rpm"
 }
 
 # removal LEFT: run the package's %preun script. LEFT is the number of versions that would remain
@@ -41,5 +47,6 @@ removal_asks_first() {
 }
 
 check packages_have_what_make_install_installs has_what_is_installed
+check units_start_the_programs_in_sbindir units_use_usr_bin
 check rpm_removal_is_rejected_while_node_needs_the_vote removal_asks_first
 tap_done

@@ -71,11 +71,10 @@ fi
 
 # ---- installed ----
 
-install_there() {	# PREFIX [VARIABLE=VALUE...]
-	local prefix=$1
-	shift
+# install_there [VARIABLE=VALUE...]: another prefix would rebuild the programs that other tests are using.
+install_there() {
 	env -u MAKEFLAGS -u MFLAGS -u MAKELEVEL make -s install B="${build#"$PWD"/}" \
-		DESTDIR="$dir/root" prefix="$prefix" "$@" > "$dir/install.out" 2>&1 ||
+		DESTDIR="$dir/root" "$@" > "$dir/install.out" 2>&1 ||
 		{ sed 's/^/# /' "$dir/install.out"; return 1; }
 }
 # pkg LIBDIR ARGUMENT...: run pkg-config, with only the installed files.
@@ -89,23 +88,21 @@ program_builds_and_runs() {	# LIBDIR
 	$cc -Wall $(pkg "$1" --cflags libcman) -o "$dir/old" "$dir/old.c" $(pkg "$1" --libs libcman) &&
 		[ "$(LD_LIBRARY_PATH="$dir/root$1" "$dir/old")" = "3 -1" ]
 }
-check install_respects_prefix_and_destdir install_there /opt/qdisk
-check installed_pkg_config_names_the_prefix \
-	grep -qx 'prefix=/opt/qdisk' "$dir/root/opt/qdisk/lib/pkgconfig/libcman.pc"
+check install_respects_destdir install_there
 check installed_pkg_config_gives_libs \
-	test "$(pkg /opt/qdisk/lib --libs libcman | sed 's/ *$//')" = "-L$dir/root/opt/qdisk/lib -lcman"
-check installed_library_serves_a_program program_builds_and_runs /opt/qdisk/lib
-check installed_names_are_cmans test "$(readlink "$dir/root/opt/qdisk/lib/libcman.so")" = libcman.so.3 \
-	-a "$(readlink "$dir/root/opt/qdisk/lib/libcman.so.3")" = libcman.so.3.0
-check installed_man_page_is_there test -s "$dir/root/opt/qdisk/share/man/man3/libcman.3"
-link_resolves() (cd "$dir/root/opt/qdisk/share/man" && grep -q "^\.Nm $1" "$(sed 's/^\.so //' "man8/$1.8")")
+	test "$(pkg /usr/lib --libs libcman | sed 's/ *$//')" = "-L$dir/root/usr/lib -lcman"
+check installed_library_serves_a_program program_builds_and_runs /usr/lib
+check installed_names_are_cmans test "$(readlink "$dir/root/usr/lib/libcman.so")" = libcman.so.3 \
+	-a "$(readlink "$dir/root/usr/lib/libcman.so.3")" = libcman.so.3.0
+check installed_man_page_is_there test -s "$dir/root/usr/share/man/man3/libcman.3"
+link_resolves() (cd "$dir/root/usr/share/man" && grep -q "^\.Nm $1" "$(sed 's/^\.so //' "man8/$1.8")")
 for heuristic in ping link san owner; do
 	check "installed_man_page_of_qdisk_${heuristic}_is_a_valid_link" link_resolves "qdisk-$heuristic"
 done
 # RHEL ships no libaio.a, and a static copy would put LGPL code into our packages.
 check installed_daemon_links_libaio_dynamically \
-	grep -q 'NEEDED.*libaio' <(readelf -d "$dir/root/opt/qdisk/sbin/qdiskd")
-check install_respects_libdir install_there /usr libdir=/usr/lib64
+	grep -q 'NEEDED.*libaio' <(readelf -d "$dir/root/usr/sbin/qdiskd")
+check install_respects_libdir install_there libdir=/usr/lib64
 check installed_library_elsewhere_serves_a_program program_builds_and_runs /usr/lib64
 
 tap_done

@@ -1,0 +1,77 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck disable=SC2317	# called by name
+# Tests "make install prefix=DIR" after an ordinary "make", and "make uninstall". It works on a copy
+# of the objects in build/, because other tests use that directory meanwhile. Needs root. Prints TAP.
+set -u -o pipefail
+export LC_ALL=C QDISK_REBOOT=deny
+unset MAKEFLAGS MAKELEVEL QDISK_LIBEXECDIR
+cd "$(dirname "$0")/../../.." || exit 99
+# shellcheck source=tests/lib/rig/tap.sh
+. tests/lib/rig/tap.sh
+dir=$(mktemp -d) || exit 99
+trap 'rm -rf "$dir"' EXIT
+prefix=$dir/prefix
+{ mkdir -p "$dir/build/obj" && cp -a build/paths "$dir/build" && cp -a build/obj/{qdiskd,mkqdisk,cman-shim} "$dir/build/obj"; } ||
+	{ echo "Bail out! run 'make' first"; exit 99; }
+
+quiet() { "$@" > "$dir/log" 2>&1 < /dev/null || { tail -n 20 "$dir/log" | sed 's/^/# /'; return 1; }; }
+# none COMMAND...: the command must print nothing.
+none() { ! { "$@" || :; } | sed 's/^/# /' | grep .; }
+make_there() { make -s -j "$(nproc)" B="$dir/build" prefix="$prefix" "$@"; }
+# alone COMMAND...: run the command without our environment, as systemd or Pacemaker would.
+alone() { env -i PATH=/usr/bin:/bin QDISK_REBOOT=deny "$@"; }
+
+# Everything but the temporary directory is read-only, and the umask would hide files from other users.
+installs_only_below_the_prefix() {
+	# shellcheck disable=SC2016	# the inner shell expands it
+	TMPDIR=$dir CCACHE_DISABLE=1 quiet unshare --mount sh -ec \
+		'mount --bind "$0" "$0"; mount -o remount,bind,ro /; umask 077; exec make "$@"' "$dir" \
+		-s -j "$(nproc)" B="$dir/build" prefix="$prefix" install install-pcs
+}
+units_name_installed_programs() {
+	local programs program
+	programs=$(grep -rhoP '^Exec\w+=-?\K\S*qdisk\S*' "$prefix/lib/systemd/system") || return 1
+	for program in $programs; do
+		[[ $program = "$prefix"/* && -x $program ]] || { diag "$program"; return 1; }
+	done
+}
+# script_finds_the_tool SCRIPT INPUT [ARGUMENT]...: the script must get as far as running qdisk-tool.
+script_finds_the_tool() {
+	local tool=$prefix/sbin/qdisk-tool
+	rm -f "$dir/called" && mv "$tool" "$dir/tool" || return 1
+	printf '#!/bin/sh\n: > %s\nexit 1\n' "$dir/called" > "$tool" && chmod 755 "$tool"
+	alone HA_RSCTMP="$dir" "$prefix/$1" "${@:3}" <<< "$2" > /dev/null 2>&1
+	mv "$dir/tool" "$tool" && [ -e "$dir/called" ]
+}
+uninstall_is_refused_while_the_daemon_runs() {
+	local pid refused=1
+	cp /bin/sleep "$prefix/sbin/qdiskd" || return 1
+	(exec -a sleep "$prefix/sbin/qdiskd" 600) &
+	pid=$!
+	while [ -e /proc/$pid/exe ] && [ ! /proc/$pid/exe -ef "$prefix/sbin/qdiskd" ]; do sleep 0.1; done
+	! make_there uninstall 2> "$dir/log" && grep -q 'qdiskd is running' "$dir/log" && [ -x "$prefix/sbin/mkqdisk" ] && refused=0
+	kill $pid
+	wait $pid
+	return $refused
+}
+uninstall_removes_only_our_files() {
+	touch "$prefix/sbin/other" && quiet make_there uninstall && rm "$prefix/sbin/other" &&
+		none find "$prefix" ! -type d -o -name '*qdisk*'
+}
+
+check install_writes_only_below_the_prefix installs_only_below_the_prefix
+check installed_files_are_readable_by_all none find "$prefix" ! -perm -444
+check no_file_names_a_default_directory none grep -rlE '/usr/(sbin|libexec|share)/qdisk' "$prefix"
+check units_name_installed_programs units_name_installed_programs
+check pkg_config_names_the_prefix grep -qx "libdir=$prefix/lib" "$prefix/lib/pkgconfig/libcman.pc"
+check tool_finds_its_scripts quiet alone "$prefix/sbin/qdisk-tool" add-disk --help
+check configuration_reader_is_found quiet alone "$prefix/sbin/qdiskd" -t -c tests/unit/data/corosync_conf/guide.xml
+check cman_tool_finds_libcman quiet alone "$prefix/sbin/cman_tool" -V
+check daemon_has_our_programs_in_the_path_of_heuristics \
+	grep -qF "$prefix/sbin:$prefix/share/qdisk/heuristics" "$prefix/sbin/qdiskd"
+check status_script_finds_the_tool script_finds_the_tool libexec/qdisk/qdisk-status status
+check report_script_finds_the_tool script_finds_the_tool libexec/qdisk/qdisk-report '' report "$dir/report.tar.gz"
+check uninstall_is_refused_while_the_daemon_runs uninstall_is_refused_while_the_daemon_runs
+check uninstall_removes_only_our_files uninstall_removes_only_our_files
+tap_done
