@@ -138,6 +138,10 @@ static void fencing_ends(enum qd_fence_result result)
 CASE(device_that_reports_a_running_node_as_off_is_not_used, wrong_outlet,
      is(test_2(1000), FENCE_REPORTED_OFF), fencing_ends(QD_FENCE_FAILED),
      has(notes, "fence_test is not used"), lacks(calls(), "plug=7 nodename=n2 n2/2"))
+CASE(untrusted_device_fails_its_method_even_if_the_other_supply_is_off, wrong_outlet,
+     is(test_2(1000), FENCE_REPORTED_OFF), config.node_count = 0,
+     memset(config.node, 0, sizeof(config.node)), is(fence_2("psu=1,plug=7"), QD_FENCE_FAILED),
+     has(calls(), "psu=1 nodename=n2 action=off"), has(calls(), "psu=1 nodename=n2 action=on"))
 CASE(untrusted_device_keeps_failing_the_test_while_the_node_is_down, wrong_outlet,
      is(test_2(1000), FENCE_REPORTED_OFF), is(test_2(0), FENCE_REPORTED_OFF))
 CASE(untrusted_device_is_used_if_it_reports_on_again, wrong_outlet,
@@ -180,6 +184,66 @@ CASE(device_stays_trusted_if_the_node_reboots_during_the_test, wrong_outlet, pol
 CASE(test_fails_for_a_method_that_cannot_fence, agents_setup, plan(&config, 2, "action=on|ping=1"),
      is(test_2(0), FENCE_FAILED), has(notes, "n2: method 0 FAILS"),
      has(notes, "n2: method 1 FAILS"))
+
+CASE(trust_is_not_restored_while_another_device_of_the_agent_is_off, agents_setup, manual = false,
+     plan(&config, 2, "psu=1,psu=2"), file("n2:fence_test", 0644, ""), file("off-psu=2", 0644, ""),
+     is(test_2(0), FENCE_REPORTED_OFF), is(access(in_dir("n2:fence_test"), F_OK), 0))
+CASE(test_warns_if_it_cannot_record_an_untrusted_device, wrong_outlet,
+     fence.defaults.untrusted_dir = "/dev/null/x", is(test_2(1000), FENCE_REPORTED_OFF),
+     has(notes, "a false success of fence_test would not be noticed"),
+     has(notes, "\nd (fence_test) FAILS: it reports the node as off, but the node is running"))
+CASE(test_of_a_working_device_reports_no_problem, agents_setup, plan(&config, 2, "psu=1"),
+     is(test_2(0), FENCE_SUCCEEDED),
+     assert_string_equal(notes, "n2: d (fence_test) answers, the node is on\n"))
+CASE(agent_without_a_status_action_is_not_run_by_the_test, agents_setup, plan(&config, 2, "site=1"),
+     is(test_2(0), FENCE_FAILED), has(notes, "NOT TESTED"), assert_string_equal(calls(), ""))
+CASE(failed_condition_fails_the_method_before_the_node_is_touched, agents_setup,
+     is(fence_2("a=1\naction=status\ndo=deny,psu=1"), QD_FENCE_FAILED), lacks(calls(), "psu=1"))
+CASE(device_without_an_agent_fails_its_method, agents_setup,
+     is(fence_2("psu=1,?"), QD_FENCE_FAILED), has(notes, "agent none result: error config agent"))
+CASE(lost_reservation_fails_its_method_even_after_power_fencing, agents_setup,
+     plan(&config, 1, "key=1"), file("off-key=1", 0644, ""),
+     is(fence_2("psu=1,key=2"), QD_FENCE_FAILED), has(notes, "reports this node as off"))
+CASE(own_access_fails_if_the_agent_does, agents_setup, plan(&config, 1, "key=1\ndo=deny"),
+     is(fence_own_access(session_for(1), "fence_keys"), FENCE_FAILED),
+     has(notes, "d (fence_keys) fails: "))
+
+/* ---- Whether Pacemaker's fencing always turns a node off ---- */
+
+#define FOR(node, agent) DEVICE(node agent, agent, NVPAIR("pcmk_host_list", node))
+#define BOTH_POWERED	 FOR("n1", "fence_test") FOR("n2", "fence_test")
+
+static bool powers_off(const char *properties, const char *devices, qd_mask nodes)
+{
+	struct fence_session *s;
+
+	if (config.node_count == 0)
+		plan(&config, 1, "-");
+	cib_write(properties, devices);
+	s = session_for(1);
+	assert_non_null(fence_session_cib(s));
+	return fence_pacemaker_powers_off(s, fence_session_cib(s), nodes);
+}
+
+TEST(power_fencing_needs_a_power_device_for_each_node, agents_setup)
+{
+	const qd_mask both = qd_bit(1) | qd_bit(2);
+
+	assert_true(powers_off("", BOTH_POWERED, both));
+	assert_true(powers_off("", FOR("n1", "fence_test"), qd_bit(1)));
+	assert_false(powers_off("", FOR("n1", "fence_test"), both));
+	assert_false(powers_off("", FOR("n1", "fence_test") FOR("n2", "fence_heuristics_x"), both));
+	assert_false(powers_off("", BOTH_POWERED, qd_bit(3)));
+}
+
+TEST(power_fencing_excludes_any_fencing_that_may_leave_a_node_running, agents_setup)
+{
+	assert_true(powers_off("", BOTH_POWERED FOR("n2", "fence_heuristics_x"), qd_bit(1)));
+	assert_false(powers_off("", BOTH_POWERED FOR("n2", "fence_san"), qd_bit(1)));
+	assert_false(powers_off("", BOTH_POWERED FOR("n2", "fence_site"), qd_bit(1)));
+	assert_false(powers_off(NVPAIR("stonith-enabled", "false"), BOTH_POWERED, qd_bit(1)));
+	assert_false(fence_agent_powers_off(session_for(1), "fence_kdump"));
+}
 
 /* ---- Timeouts ---- */
 

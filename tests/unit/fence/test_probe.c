@@ -89,3 +89,38 @@ TEST(pacemaker_is_idle_only_if_its_history_can_be_read, agents_setup)
 	   FENCE_HISTORY_IDLE);
 	is(history_flags("exit 1"), 0);
 }
+
+/* ---- Pacemaker ---- */
+
+/* Probe node 1 while crm_mon shows it with these attributes, and runs a service on node `server`. */
+static void pacemaker_probe(const char *attributes, unsigned server, unsigned flags,
+			    const char *finding)
+{
+	char text[1024];
+
+	(void)snprintf(text, sizeof(text),
+		       "#!/bin/sh\necho '<pacemaker-result><summary><cluster_options/></summary>"
+		       "<nodes><node name=\"n1\" id=\"1\" %s/>"
+		       "<node name=\"n2\" id=\"2\" online=\"true\"/></nodes><resources>"
+		       "<resource id=\"r\" resource_agent=\"ocf:heartbeat:Dummy\" role=\"Started\" "
+		       "active=\"true\" managed=\"true\"><node name=\"n%u\" id=\"%u\"/></resource>"
+		       "</resources></pacemaker-result>'\n",
+		       attributes, server, server);
+	file("crm_mon", 0755, text);
+	plan(&config, 1, "-");
+	is(fence_probe_pacemaker(session_for(1)), FENCE_SUCCEEDED);
+	(void)snprintf(text, sizeof(text), "%u %s\n", flags, finding);
+	assert_string_equal(notes, text);
+}
+
+CASE(node_with_a_service_is_serving, agents_setup,
+     pacemaker_probe("online=\"true\"", 1, QD_EXT_ACTIVE | QD_EXT_SERVING,
+		     "Pacemaker runs services on this node"))
+CASE(node_without_a_service_is_only_active, agents_setup,
+     pacemaker_probe("online=\"true\"", 2, QD_EXT_ACTIVE, "Pacemaker runs no service on this node"))
+CASE(node_in_standby_is_not_active, agents_setup,
+     pacemaker_probe("online=\"true\" standby=\"true\"", 2, 0,
+		     "this node is in standby or offline in Pacemaker"))
+CASE(probe_reports_nothing_if_pacemaker_does_not_answer, agents_setup, plan(&config, 1, "-"),
+     file("crm_mon", 0755, "#!/bin/sh\nexit 102\n"),
+     is(fence_probe_pacemaker(session_for(1)), FENCE_UNDEFINED), assert_string_equal(notes, ""))
