@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "../test.h"
+#include "helper_fixture.h"
 
 #include "setup/command.h"
 #include "setup/helper.h"
@@ -25,7 +25,19 @@ enum { CALLER, SERVER, MESSAGES_PER_CALL = 2 };
 static int sockets[2], side;
 static pid_t server;
 static cpg_deliver_fn_t deliver;
+static cpg_confchg_fn_t report_members;
 static void *context;
+
+/* corosync's key file. A server keeps the one that it has started with. */
+static struct key_file {
+	char bytes[256];
+	size_t size;
+	struct stat stat;
+} key;
+
+/* If there are any, the next event reports these members of the group. */
+static struct cpg_address members[2];
+static size_t member_count;
 
 /* The first messages that the caller has sent and received. */
 static struct recording {
@@ -38,32 +50,33 @@ static struct recording {
 static struct handler {
 	unsigned runs;
 	bool fails;
+	char input[32], output[32];
 } * handler;
 
 /* ---- Stubs for the handler and for corosync's key file ---- */
 
 bool command_run_and_wait(struct runner_command command, char *ret_output, size_t output_size)
 {
-	(void)command;
 	memset(ret_output, 0, output_size);
+	(void)snprintf(handler->input, sizeof(handler->input), "%s", command.input);
+	(void)snprintf(ret_output, output_size, "%s", handler->output);
 	handler->runs++;
 	return !handler->fails;
 }
 
 FILE *fopen(const char *path, const char *mode)
 {
-	static char key[256] = "secret";
 	FILE *(*real)(const char *, const char *) = dlsym(RTLD_NEXT, "fopen64");
 
 	if (strcmp(path, "/etc/corosync/authkey") == 0)
-		return fmemopen(key, sizeof(key), "r");
+		return fmemopen(key.bytes, key.size, "r");
 	return strcmp(path, "/etc/corosync/corosync.conf") == 0 ? NULL : real(path, mode);
 }
 
-/* The key has no descriptor. It belongs to root, and so does the other end of each socket. */
+/* The key has no descriptor. The other end of each socket belongs to root. */
 int fstat(int fd, struct stat *ret_file)
 {
-	memset(ret_file, 0, sizeof(*ret_file));
+	*ret_file = key.stat;
 	return fd < 0 ? 0 : fstatat(fd, "", ret_file, AT_EMPTY_PATH);
 }
 
@@ -88,6 +101,7 @@ cs_error_t cpg_initialize(cpg_handle_t *ret_handle, cpg_callbacks_t *callbacks)
 {
 	*ret_handle = 1;
 	deliver = callbacks->cpg_deliver_fn;
+	report_members = callbacks->cpg_confchg_fn;
 	return CS_OK;
 }
 
@@ -141,6 +155,10 @@ cs_error_t cpg_dispatch(cpg_handle_t handle, cs_dispatch_flags_t how)
 	(void)how;
 	if (size <= 0)
 		return CS_ERR_LIBRARY;
+	if (member_count) {
+		report_members(handle, NULL, members, member_count, NULL, 0, NULL, 0);
+		return CS_OK;
+	}
 	record(&replies, bytes, (size_t)size);
 	deliver(handle, NULL, side == SERVER ? 1 : 2, 0, bytes, (size_t)size);
 	return CS_OK;
@@ -189,6 +207,8 @@ static void call_was_recorded(void)
 		handler = mmap(NULL, sizeof(*handler), PROT_READ | PROT_WRITE,
 			       MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	*handler = (struct handler){ 0 };
+	key = (struct key_file){ .bytes = "secret", .size = sizeof(key.bytes) };
+	member_count = 0;
 	requests.count = replies.count = 0;
 	server_start();
 	test_after(server_stop);
@@ -216,3 +236,67 @@ TEST(relay_does_not_execute_a_request_whose_challenge_was_replaced, call_was_rec
 	replay(&requests, CALLER);
 	only_a_new_call_runs_the_handler();
 }
+
+/* ---- The caller's result ---- */
+
+TEST(handler_gets_the_request_and_the_caller_prints_its_output, call_was_recorded)
+{
+	*handler = (struct handler){ .output = "reloaded\n" };
+	is(HELPER(helper_relay_call, "2", "a\nb"), 0);
+	assert_string_equal(handler->input, "a\nb");
+	assert_string_equal(printed, "reloaded\n");
+}
+
+static void call_fails(char *node_id, const char *reason)
+{
+	is(HELPER(helper_relay_call, node_id, "reload"), 1);
+	has(printed, reason);
+	is(handler->runs, 1);
+}
+
+CASE(key_that_a_group_can_read_is_refused, call_was_recorded, key.stat.st_mode = 0640,
+     call_fails("2", "users other than root have access to it"))
+CASE(key_of_another_user_is_refused, call_was_recorded, key.stat.st_uid = 1,
+     call_fails("2", "users other than root have access to it"))
+CASE(short_key_is_refused, call_was_recorded, key.size = 127, call_fails("2", "it is too short"))
+CASE(invalid_node_id_is_refused, call_was_recorded, call_fails("0", "with such an ID"),
+     call_fails("258", "with such an ID"))
+
+/* The recorded requests are the only ones that the server gets. It would answer each of them. */
+static void server_ignores_recorded_requests(void)
+{
+	char byte;
+
+	server_stop();
+	is(socketpair(AF_UNIX, SOCK_SEQPACKET, 0, sockets), 0);
+	replay(&requests, CALLER);
+	is(shutdown(sockets[CALLER], SHUT_WR), 0);
+	side = SERVER;
+	is(HELPER(helper_relay_serve, NULL), 1);
+	side = CALLER;
+	has(printed, "request from node 1 ignored");
+	is(recv(sockets[CALLER], &byte, 1, MSG_DONTWAIT), -1);
+	is(close(sockets[CALLER]), 0);
+	is(close(sockets[SERVER]), 0);
+	server_start();
+}
+
+CASE(relay_ignores_a_request_made_with_another_key, call_was_recorded, key.bytes[200] = 1,
+     server_ignores_recorded_requests())
+CASE(relay_ignores_all_requests_if_its_key_is_not_private, call_was_recorded,
+     key.stat.st_mode = 0604, server_ignores_recorded_requests())
+
+/* ---- The members of the group ---- */
+
+static void member_add(uint32_t node_id)
+{
+	members[member_count++] = (struct cpg_address){ .nodeid = node_id, .pid = 1 };
+	is(write(sockets[SERVER], "", 1), 1);
+}
+
+CASE(caller_reports_a_relay_that_is_not_running, call_was_recorded, member_add(3),
+     call_fails("2", "qdisk-relay is not running"))
+CASE(lock_is_refused_if_another_node_has_it, call_was_recorded, member_add(3),
+     is(HELPER(helper_lock, NULL), 1), assert_string_equal(printed, "3\n"))
+CASE(lock_is_refused_if_another_local_process_has_it, call_was_recorded, member_add(1),
+     is(HELPER(helper_lock, NULL), 1), assert_string_equal(printed, "1\n"))
