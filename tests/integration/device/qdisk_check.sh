@@ -364,7 +364,8 @@ bmc_on() {
 bmc_off() { asked 0 bmc 'Status: OFF' 2 "n2: d (fence_bmc) answers, the node is off (qdiskd does not see the node running; test again when it runs)"; }
 bmc_wrong() { asked 1 bmc 'x
 login s3cret refused' 1 "agent fence_bmc output: x login *** refused" &&
-	grep -qx "n2: d (fence_bmc) FAILS, error: exit status 1 after [0-9]* ms" "$tmp/out"; }
+	grep -qx "n2: d (fence_bmc) FAILS, error: exit status 1 after [0-9]* ms" "$tmp/out" &&
+	grep -qx "n2 CANNOT BE FENCED from this node" "$tmp/out"; }
 shooter() {
 	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT TESTED: the agent's metadata lists no status or monitor action" &&
 		[ "$(sort -u "$tmp/shots")" = "-o metadata" ]

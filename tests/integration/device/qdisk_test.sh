@@ -74,7 +74,8 @@ same_id() {
 	written_again 1 || return 1
 	run "$BUILD/qdisk-tool" test-disk "$dev" 1 --seconds 5 --json
 	cp "$tmp/stdout" "$tmp/b.json"
-	want_rc 1 && finding b duplicate-node-id "is also writing to the slot of node 1" && says b '.writes.count == 0' && finish a 0
+	want_rc 1 && finding b duplicate-node-id "$(uname -n | head -c 11)" &&
+		finding b duplicate-node-id "is also writing to the slot of node 1" && says b '.writes.count == 0' && finish a 0
 }
 killed() {
 	lun
