@@ -114,7 +114,7 @@ try_mutant() {
 		status=0
 		log=$(timeout -k 30 $((60 + 3 * seconds)) make -s "${PLAIN[@]}" check TESTS="${test/#@/build/plain}" 2>&1 < /dev/null) || status=$?
 		if [ $status != 0 ]; then
-			grep -m 5 '^FAIL' <<< "$log" || echo "make ended with status $status"
+			grep -m 5 '^FAIL' <<< "$log" || echo "the test ended with status $status"
 			echo "killed by $test"
 			return
 		fi
