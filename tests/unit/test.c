@@ -10,6 +10,7 @@
 #define TESTS_MAX 1000
 
 char work_dir[32];
+const char *test_name;
 static struct CMUnitTest tests[TESTS_MAX];
 static size_t count;
 static void (*before_them_all)(void), (*after_them_all)(void), (*after_this)(void);
@@ -23,6 +24,7 @@ static int call(void (*function)(void))
 
 static int before(void **test)
 {
+	test_name = ((struct test *)*test)->name;
 	return call(((struct test *)*test)->before);
 }
 

@@ -73,6 +73,9 @@ void test_is_between(const char *what, long long value, long long low, long long
 #define lacks(text, substring) test_has(text, substring, false, __FILE__, __LINE__)
 void test_has(const char *text, const char *substring, bool wanted, const char *file, int line);
 
+/* The name of the running test. */
+extern const char *test_name;
+
 /* A temporary directory that exists while the tests run. The tests must leave it empty. */
 extern char work_dir[32];
 

@@ -1,15 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Compares the output of `qdisk-tool check` for one good and one bad configuration with the
- * expected output in tests/unit/data/check/.
- *
- * Run this program with --write to regenerate those files. Review the changes before you commit.
- */
+/* Compares the whole output of `qdisk-tool check` for a good and a bad configuration. */
+#include "../expected.h"
 #include "check_fixture.h"
-
-#define GOLDEN TESTS "/unit/data/check/"
-
-static char shown[65536], wanted[65536];
 
 static const char bad_inside[] = "<cman two_node=\"1\"/><totem token=\"9000\"/>" NODES(
 	"") "<quorumd label=\"l\" interval=\"1\" tko=\"10\" votes=\"2\" device=\"/dev/md0\" reboot=\"0\">"
@@ -26,9 +18,6 @@ enum format { PLAIN, VERBOSE, JSON };
 
 static void show(enum format format)
 {
-	FILE *f = fmemopen(shown, sizeof(shown), "w");
-
-	assert_non_null(f);
 	(void)snprintf(config.file, sizeof(config.file), "/etc/cluster/cluster.conf");
 	check_configuration(&inputs, &report);
 	/* Remove the temporary file's path, which varies between runs. */
@@ -40,49 +29,25 @@ static void show(enum format format)
 				      strlen(at + strlen(conf_path)) + 1);
 	}
 	if (format == JSON)
-		tool_check_json(&inputs, &report, f);
+		tool_check_json(&inputs, &report, output());
 	else
-		tool_check_show(&inputs, &report, format == VERBOSE, f);
-	assert_int_equal(fclose(f), 0);
+		tool_check_show(&inputs, &report, format == VERBOSE, output());
+	output_is_expected("check.txt");
 }
 
-static void golden(const char *name, bool write)
-{
-	char path[300];
-	FILE *f;
-	size_t n;
+CASE(good_configuration_is_shown_with_its_timeouts, good, show(VERBOSE))
 
-	(void)snprintf(path, sizeof(path), GOLDEN "%s", name);
-	f = fopen(path, write ? "w" : "r");
-	assert_non_null(f);
-	if (write) {
-		assert_true(fputs(shown, f) >= 0);
-		assert_int_equal(fclose(f), 0);
-		return;
-	}
-	n = fread(wanted, 1, sizeof(wanted) - 1, f);
-	(void)fclose(f);
-	wanted[n] = '\0';
-	if (strcmp(shown, wanted) != 0)
-		fail_msg("%s is:\n%s\nand was:\n%s", name, shown, wanted);
-}
+CASE(good_configuration_is_shown_as_json, good, show(JSON))
 
-static void shown_all(bool write)
+CASE(bad_configuration_is_shown_with_remedies, gather_bad, show(PLAIN))
+
+CASE(bad_configuration_is_shown_as_json, gather_bad, show(JSON))
+
+TEST(timeouts_are_shown_for_a_node_that_is_never_evicted, good)
 {
-	good();
+	params.waits_for_corosync = !params.waits_for_corosync;
+	params.path_timeout_ms = UINT64_MAX;
 	show(VERBOSE);
-	golden("good.txt", write);
-	gather_bad();
-	show(PLAIN);
-	golden("bad.txt", write);
-	gather_bad();
-	show(JSON);
-	golden("bad.json", write);
-}
-
-TEST(check_output_matches_the_expected_files)
-{
-	shown_all(/* write */ false);
 }
 
 TEST(timing_chart_fits_its_buffer_for_extreme_timings)
@@ -106,13 +71,4 @@ TEST(timing_chart_fits_its_buffer_for_extreme_timings)
 			has(text, "the node is declared dead and fenced\n");
 		}
 	}
-}
-
-int main(int argc, char **argv)
-{
-	if (argc == 2 && strcmp(argv[1], "--write") == 0) {
-		shown_all(/* write */ true);
-		return 0;
-	}
-	return tests_run(NULL, NULL);
 }

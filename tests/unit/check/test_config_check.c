@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests that `qdisk-tool check` reports each known mistake under its name, and nothing else. */
+#include "../expected.h"
 #include "check_fixture.h"
 
 static const struct check_finding *find_name(const char *name)
@@ -9,6 +10,20 @@ static const struct check_finding *find_name(const char *name)
 			return &report.finding[i];
 	}
 	return NULL;
+}
+
+/* Compare the wording of all findings. The path of the temporary file varies, so omit it. */
+static void assert_wording(void)
+{
+	for (const struct check_finding *c = report.finding; c < report.finding + report.count;
+	     c++) {
+		const char *path = strstr(c->text, conf_path);
+
+		(void)fprintf(output(), "%s: %s\n  remedy: %s\n", c->name,
+			      path ? path + strlen(conf_path) : c->text,
+			      c->remedy[0] ? c->remedy : "none");
+	}
+	output_is_expected("findings.txt");
 }
 
 /*
@@ -29,6 +44,7 @@ static void assert_only(const char *name, enum qd_severity severity, const char 
 	assert_int_equal(report.errors > 0, severity == QD_SEV_ERROR);
 	assert_true(strcmp(name, "parameters") == 0 || strcmp(name, "notice") == 0 ||
 		    find_name(name)->remedy[0]);
+	assert_wording();
 }
 
 TEST(good_configuration_has_no_findings)

@@ -2,7 +2,7 @@
 /* Tests of the disk report, which turns the measurements of `qdisk-tool test-disk` into findings. */
 #include <stdio.h>
 #include <string.h>
-#include "../test.h"
+#include "../expected.h"
 
 #include "check/disk_report.h"
 
@@ -47,6 +47,9 @@ static void finds(const char *name, enum qd_severity severity, const char *text)
 	assert_int_equal(c->severity, severity);
 	assert_int_equal(v.report.errors, severity == QD_SEV_ERROR);
 	assert_int_equal(v.report.warnings, severity == QD_SEV_WARNING);
+	(void)fprintf(output(), "%s: %s\n  remedy: %s\n", name, c->text,
+		      c->remedy[0] ? c->remedy : "none");
+	output_is_expected("disk_findings.txt");
 }
 
 CASE(disk_report_has_a_single_notice_for_a_good_disk, good_disk,

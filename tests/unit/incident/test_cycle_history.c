@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../test.h"
+#include "../expected.h"
 
 #include "incident/history.h"
 #include "qd_protocol.h"
@@ -74,7 +74,7 @@ static void put(uint32_t cycle, uint8_t end)
 		       });
 }
 
-static void show(void)
+static void render(void)
 {
 	size_t size = 0;
 	FILE *out = open_memstream(&text, &size);
@@ -82,6 +82,13 @@ static void show(void)
 	assert_non_null(out);
 	code = tool_cycles_show(2, slots, 2, out);
 	(void)fclose(out);
+}
+
+static void show(void)
+{
+	render();
+	(void)fprintf(output(), "%sexit status %d\n", text, code);
+	output_is_expected("cycles.txt");
 }
 
 static void assert_shown(const char *words)
@@ -184,7 +191,7 @@ TEST(cycles_of_noise_is_no_harm, evicted)
 							    .wall_s = (uint32_t)random() });
 		for (unsigned i = 0; i < 20; i++)
 			slot[(size_t)random() % QD_SLOT_BYTES] = (uint8_t)random();
-		show();
+		render();
 		forget();
 	}
 	text = strdup("");

@@ -3,13 +3,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../test.h"
+#include "../expected.h"
 
 #include "qd_protocol.h"
 #include "incident/explain.h"
 #include "incident/incident_json.h"
 #include "incident/node_state.h"
 #include "incident/now.h"
+#include "incident/report.h"
 
 #define NIGHT_MS 1700000000000ull /* 22:13:20, so that second 100 is 22:15:00 */
 
@@ -88,7 +89,10 @@ static void trio(void)
 	cluster(3);
 }
 
-/* Check the causes of all incidents, and explain the last one. `running` still write heartbeats. */
+/*
+ * Check the causes and the wording of all incidents, and keep the title and the text of the last
+ * one. `running` still write heartbeats.
+ */
 static void assert_causes(qd_mask running, const char *expected)
 {
 	char found[256] = "";
@@ -109,7 +113,10 @@ static void assert_causes(qd_mask running, const char *expected)
 				    cause_name(all.cause[n].kind), all.cause[n].guess ? "?" : "");
 		title_ms = incident_title(&incidents[i], title);
 		incident_explain(&incidents[i], text);
+		(void)fprintf(output(), "%s (second %.1f)\n%s", title,
+			      (double)(title_ms - NIGHT_MS) / 1000, text);
 	}
+	output_is_expected("incidents.txt");
 	assert_string_equal(found, expected);
 }
 
@@ -142,6 +149,8 @@ static void now_on_n2(const char *corosync)
 	status = json_tokener_parse(reply);
 	(void)now_describe(&timeline, status, text);
 	json_object_put(status);
+	(void)fprintf(output(), "%s\n", text);
+	output_is_expected("incidents.txt");
 }
 
 /* ---- Situations that were once explained falsely ---- */
@@ -790,4 +799,108 @@ TEST(newest_incidents_are_kept_and_printed_as_valid_json, pair)
 	is(reply_count(reply_get(parsed, "incidents")), INCIDENTS_MAX);
 	json_object_put(parsed);
 	free(json);
+}
+
+/* ---- Whole reports ---- */
+
+#define HEALTHY \
+	"'node_id':1,'node_name':'n1','corosync':{'connected':true,'quorate':true,'members':[1,2]}"
+
+/* Print the page without the style sheet and the version, which say nothing about the incidents. */
+static void assert_page(const char *reply, double since_s, FILE *journal)
+{
+	static uint8_t slots[3 * QD_SLOT_BYTES];
+	static char page[1 << 16];
+	const struct tool_area area = { .path = "/dev/quorum",
+					.size = 4 << 20,
+					.label = { .has_ext = true, .cluster = "a&b" },
+					.slots = 2,
+					.bytes = slots };
+	const struct report report = { .area = &area,
+				       .timeline = &timeline,
+				       .status = json_tokener_parse(reply),
+				       .since_ms = ms(since_s),
+				       .now_ms = ms(20000),
+				       .host = "n1",
+				       .journal = journal };
+	FILE *out = fmemopen(page, sizeof(page), "w");
+	const char *style, *body, *version;
+
+	report_write(&report, out);
+	is(fclose(out), 0);
+	json_object_put(report.status);
+	style = strstr(page, "<style>\n");
+	body = strstr(page, "</style>");
+	version = strstr(page, QD_VERSION " on ");
+	assert_true(style && body && version);
+	(void)fprintf(output(), "%.*s%.*s%s", (int)(style - page), page, (int)(version - body),
+		      body, version + strlen(QD_VERSION " "));
+	output_is_expected("incidents.txt");
+}
+
+/* The disk of n2 hangs for a while. On the next day, n2 is cut off from the network and fenced. */
+static void two_incidents(void)
+{
+	pair();
+	state[0].level = 5;
+	put(1, 1, "master", 1);
+	events[timeline.count - 1].data.lost = 2;
+	state[1].level = 4;
+	put(100, 2, "disk-hangs", 2);
+	put(115, 2, "disk-answers", 2);
+	membership(9000, 1, 1, true);
+	membership(9000.1, 2, 2, false);
+	dies(9002, 2, 1);
+	state[0].level = 3;
+	put(9010, 1, "node-fenced", 2);
+	assert_causes(1, "disk-access, partition");
+}
+
+TEST(page_has_the_newest_incident_first_and_a_lane_for_each_node, two_incidents)
+{
+	char lines[] = "first <line>\nsecond line\n";
+	FILE *journal = fmemopen(lines, strlen(lines), "r");
+
+	assert_page("{" HEALTHY ",'problems':[{'name':'x'}]}", 0.5, journal);
+	(void)fclose(journal);
+}
+
+CASE(page_for_a_quiet_period_shows_the_lanes_of_that_period, two_incidents,
+     assert_page("{" HEALTHY "}", 10000, NULL))
+
+CASE(page_without_events_has_no_chart, pair, timeline.count = 0, assert_page("null", 0, NULL))
+
+TEST(json_has_the_causes_quorum_states_and_events_of_each_incident, two_incidents)
+{
+	json_object *status = json_tokener_parse("{" HEALTHY "}");
+
+	is(incidents_print_json(&timeline, incidents, 2, status, output()), 0);
+	json_object_put(status);
+	output_is_expected("incidents.txt");
+}
+
+TEST(present_is_described_for_each_state_of_the_daemon, pair)
+{
+	static const char *const replies[] = {
+		"null",
+		"{'node_id':1,'node_name':'n1'}",
+		"{" HEALTHY
+		",'nodes':[{'id':1,'name':'n1','disk':'ok'},{'id':2,'name':'n2','disk':'DOWN'}]}",
+		"{" HEALTHY ",'problems':[{'name':'x'}]}",
+		"{" HEALTHY
+		",'problems':[{'name':'x'}],'nodes':[{'id':1,'name':'n1','disk':'HANGS'}]}",
+		"{" HEALTHY
+		",'problems':[{}],'nodes':[{'id':1,'name':'n1','disk':'FAILS'},{'id':3,'name':'n3','disk':'ok'}]}",
+		"{'node_id':1,'node_name':'n1','corosync':{'connected':true,'members':[1]},"
+		"'problems':[{'name':'x','text':'no'},{'name':'outdated','text':'n2 ran later'}]}",
+	};
+
+	for (size_t i = 0; i < sizeof(replies) / sizeof(replies[0]); i++) {
+		json_object *status = json_tokener_parse(replies[i]);
+		const bool healthy = now_describe(&timeline, status, text);
+
+		(void)fprintf(output(), "%s %s\n", healthy ? "healthy" : "ill", text);
+		json_object_put(status);
+	}
+	output_is_expected("incidents.txt");
 }

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../test.h"
+#include "../expected.h"
 
 #include "qd_history.h"
 #include "qd_protocol.h"
@@ -82,6 +82,8 @@ static void show(uint64_t since_s, int wanted)
 	assert_int_equal(tool_events_show(&timeline, since_s, &screen), wanted);
 	timeline_print_limitations(&timeline, &area, "! ", screen.out);
 	(void)fclose(screen.out);
+	(void)fputs(text, output());
+	output_is_expected("timeline.txt");
 }
 
 CASE(timeline_is_in_chronological_order, begin, put(1, NIGHT + 3, "c", 2, 0),
@@ -203,6 +205,49 @@ CASE(missing_event_log_is_reported_on_small_disk, begin, area.size = 4 << 20,
      is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO),
      assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no event log, so "
 			       "most events are unknown\n"))
+
+CASE(clock_that_is_behind_is_reported, begin, put(1, NIGHT, "a", 0, 0),
+     put(2, NIGHT - 99, "b", 1, -100), assert_timeline(1, "a b"), show(0, TOOL_OK))
+
+CASE(clock_that_was_set_back_unnoticed_is_reported, begin, put(1, NIGHT + 100, "a", 0, 0),
+     put(1, NIGHT, "b", 0, 0), assert_timeline(1, "b a"), show(0, TOOL_OK),
+     has(text, "\n! node 1: its events are out of order"))
+
+CASE(missing_event_log_is_reported_on_a_disk_of_cman, begin, area.label.has_ext = false,
+     is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO))
+
+TEST(slot_supplies_a_fencing_and_a_clean_stop, begin)
+{
+	const struct qd_block block = { .node_id = 1,
+					.writer_id = 1,
+					.state = QD_STATE_NONE,
+					.wall_s = NIGHT + 20,
+					.has_ext = true,
+					.ext = { .node_name = "n1",
+						 .flags = QD_EXT_LEAVING,
+						 .fence_victim = 2,
+						 .fence_result = QD_FENCE_SUCCESS,
+						 .fence_wall_s = NIGHT + 10 } };
+
+	qd_block_encode(&block, area.bytes + QD_SLOT_BYTES, QD_SLOT_BYTES);
+	assert_timeline(1, "node-fenced stopping");
+	show(0, TOOL_OK);
+}
+
+TEST(events_are_colored_by_level_and_wrapped, begin)
+{
+	const struct screen screen = { .out = output(), .width = 50, .color = true };
+
+	put(1, NIGHT, "error", 0, 0);
+	put(1, NIGHT + 1, "warning", 0, 0);
+	put(1, NIGHT + 2, "long notice", 0, 0);
+	assert_timeline(1, "error warning long notice");
+	for (uint8_t i = 0; i < 3; i++)
+		timeline.event[i].data.level = 3 + i;
+	timeline.event[1].data.lost = 7;
+	is(tool_events_show(&timeline, 0, &screen), TOOL_OK);
+	output_is_expected("timeline.txt");
+}
 
 TEST(since_takes_what_its_message_names)
 {

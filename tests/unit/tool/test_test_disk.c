@@ -6,7 +6,7 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#include "../test.h"
+#include "../expected.h"
 
 #include "tool/cmd_test_disk.h"
 #include "tool/cmd_check.h"
@@ -195,4 +195,34 @@ TEST(shown_progress_is_one_line_of_one_length)
 	assert_int_equal(strlen(shown), 80);
 	show(SCREEN_WIDTH_MIN, 0);
 	assert_string_equal(shown, "\r30 of 60 s, reads 5");
+}
+
+static void assert_result(void)
+{
+	disk_report_evaluate(&m.inputs, &m.params, &m.result);
+	test_disk_show(&m, &(struct screen){ .out = output(), .width = 80, .color = true });
+	test_disk_json(&m, output());
+	output_is_expected("test_disk.txt");
+}
+
+CASE(result_of_a_good_disk_is_shown_in_full, measure, assert_result())
+
+CASE(result_of_slow_paths_is_shown_in_full, measure,
+     m.inputs.paths = (struct disk_report_paths){ .count = 2,
+						  .multipath = true,
+						  .fc_fail_s = 600,
+						  .scsi_s = 30 },
+     assert_result())
+
+TEST(result_of_a_failing_disk_without_label_is_shown_in_full, measure)
+{
+	m.seconds = 20;
+	m.inputs.labeled = false;
+	m.inputs.stop = DISK_TEST_NO_LABEL;
+	m.inputs.writes = (struct disk_report_io){ .count = 0 };
+	m.inputs.reads = (struct disk_report_io){ .count = 300,
+						  .failed = 3,
+						  .latency = { 999, 1500, 12000000 },
+						  .error = "Input/output error" };
+	assert_result();
 }
