@@ -140,6 +140,12 @@ want_stdout() { # TEXT, compared byte for byte
 	printf '%s' "$1" | cmp -s - "$tmp/stdout" || { echo "stdout differs"; show_run; }
 }
 
+# is_expected FILE EXPECTED: compare two files. With TEST_WRITE=1, replace the expected one instead.
+is_expected() {
+	[ -z "${TEST_WRITE:-}" ] || cat "$1" > "$2"
+	diff -u "$2" "$1"
+}
+
 want_stderr_has() { # TEXT
 	grep -qF -- "$1" "$tmp/stderr" || { echo "stderr lacks '$1'"; show_run; }
 }

@@ -13,6 +13,8 @@
  *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT AGE
  *       Add an event about node ABOUT to the event log of NODE. TIME is in ms since the epoch.
  *       AGE is the heartbeat age to record with the event, in ms.
+ *   lun_tool record NODE NUMBER TIME NAME ABOUT TEXT AGE
+ *       Print such an event as a field of the journal.
  *   lun_tool scan PARTITIONS DEV SYS [LABEL]
  *       Run device discovery with these replacements for /proc/partitions, /dev and /sys.
  *   lun_tool id SYS MAJOR MINOR
@@ -178,9 +180,8 @@ static int hold(const char *path)
 	return 0;
 }
 
-static int event(const char *path, char **argv)
+static struct qd_eventlog_event event_of(char **argv)
 {
-	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
 	struct qd_eventlog_event e = {
 		.writer = (uint8_t)strtoul(argv[0], NULL, 10),
 		.number = (uint32_t)strtoul(argv[1], NULL, 10),
@@ -190,6 +191,25 @@ static int event(const char *path, char **argv)
 		.detail.age_ms = (uint32_t)strtoul(argv[6], NULL, 10),
 		.flags = strstr(argv[3], "lost") ? 0 : QD_EVENT_CONNECTED | QD_EVENT_QUORATE,
 	};
+
+	(void)snprintf(e.name, sizeof(e.name), "%s", argv[3]);
+	(void)snprintf(e.text, sizeof(e.text), "%s", argv[5]);
+	return e;
+}
+
+static int record(char **argv)
+{
+	const struct qd_eventlog_event e = event_of(argv);
+	char hex[QD_EVENT_HEX_LEN];
+
+	qd_event_to_hex(&e, hex);
+	return printf("QDISK_RECORD=%s\n", hex) < 0;
+}
+
+static int event(const char *path, char **argv)
+{
+	struct qd_device device = open_or_exit(path, DEVICE_WRITE);
+	const struct qd_eventlog_event e = event_of(argv);
 	uint64_t at = qd_eventlog_offset(e.writer) + e.number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES;
 	uint64_t sector = at / device.sector_size * device.sector_size;
 	uint8_t bytes[QD_SECTOR_MAX];
@@ -197,8 +217,6 @@ static int event(const char *path, char **argv)
 	struct qd_label label;
 	int error = device_read_label(&device, &reason, &label);
 
-	(void)snprintf(e.name, sizeof(e.name), "%s", argv[3]);
-	(void)snprintf(e.text, sizeof(e.text), "%s", argv[5]);
 	if (error == 0)
 		error = device_read(&device, sector, bytes, device.sector_size);
 	if (error == 0) {
@@ -247,6 +265,8 @@ int main(int argc, char **argv)
 					(uint32_t)strtoul(argv[4], NULL, 10));
 	if (argc == 10 && strcmp(argv[1], "event") == 0)
 		return event(argv[2], argv + 3);
+	if (argc == 9 && strcmp(argv[1], "record") == 0)
+		return record(argv + 2);
 	if ((argc == 5 || argc == 6) && strcmp(argv[1], "scan") == 0)
 		return scan(argv + 2, argv[5]);
 	if (argc == 5 && strcmp(argv[1], "id") == 0) {
@@ -258,6 +278,6 @@ int main(int argc, char **argv)
 	}
 	fprintf(stderr,
 		"usage: lun_tool decode DEVICE | beat DEVICE NODE INTERVAL_MS | "
-		"legacy DEVICE NODE | hold DEVICE | event ... | scan PARTITIONS DEV SYS [LABEL] | id SYS MAJOR MINOR\n");
+		"legacy DEVICE NODE | hold DEVICE | event ... | record ... | scan PARTITIONS DEV SYS [LABEL] | id SYS MAJOR MINOR\n");
 	return 2;
 }

@@ -95,7 +95,16 @@ finds() { # STATUS NAMES...: the check must report exactly these findings
 	local want=$1
 	shift
 	checked "$want" --json -c "$tmp/conf" || return 1
+	cat "$tmp/out" >> "$tmp/findings"
 	[ "$(names)" = "$* " ] || because "finds $(names), wanted $*"
+}
+# Compare the wording of everything that "finds" has seen. Omit what depends on the machine:
+# no-watchdog, the other devices that a search for a label mentions, and the XML parser's message.
+wording() {
+	jq -r '.findings[] | select(.name != "no-watchdog") | "\(.name) (\(.severity)): \(.text) | \(.remedy)"' "$tmp/findings" |
+		sed "s|$tmp|TMP|g; s|$dev|DEVICE|g; s|$lun_name'[^|]*|LABEL' |; s|\(cannot be read.* storage fencing\): .* [|]|\1 \||" |
+		sort -u > "$tmp/wording"
+	is_expected "$tmp/wording" qdisk_check.expected
 }
 # The label is random, because the tool sees every device on this machine, including those of other
 # test runs.
@@ -472,7 +481,7 @@ outage_mode_needs_freeze() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 49
+plan 52
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -526,3 +535,4 @@ check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
 check no_quorum_policy_is_rated_by_the_kind_of_fencing policies
 check no_quorum_policy_stop_is_reported_in_outage_mode outage_mode_needs_freeze
 check fence_test_says_so_if_there_is_nothing_to_test fence_without_file
+check findings_have_the_expected_severities_texts_and_remedies wording
