@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
-# Test libcman, "cman_tool status" and "cman_tool nodes" against a real corosync.
+# Test libcman, cman_tool and fence_node against a real corosync.
 #
 #	tests/integration/cluster/cman/cman_tool_single.sh
 #
@@ -10,6 +10,7 @@
 #
 # The programs are taken from build/ unless these variables override them:
 #   CMAN_TOOL CMAN_TOOL_PROBE BARE_CLIENT   paths of the programs
+#   FENCE_NODE                              path of fence_node, which needs its helpers
 #   LIBCMAN_DIR                             directory that contains libcman.so.3
 set -u
 
@@ -20,6 +21,7 @@ limit=150	# seconds for everything
 CMAN_TOOL=${CMAN_TOOL:-$tree/build/cman_tool}
 CMAN_TOOL_PROBE=${CMAN_TOOL_PROBE:-$tree/build/tests/cluster/cman_tool_probe}
 BARE_CLIENT=${BARE_CLIENT:-$tree/build/tests/cluster/model_probe}
+FENCE_NODE=${FENCE_NODE:-$tree/build/fence_node}
 LIBCMAN_DIR=${LIBCMAN_DIR:-$tree/build}
 
 skip()
@@ -132,6 +134,19 @@ tool()
 	code=$?
 	out=$(cat "$work/out"; echo .)
 	err=$(cat "$work/err"; echo .)
+}
+
+# Print the exit status of a command, followed by its standard output and its standard error.
+result_of()
+{
+	timeout 60 "$@" > "$work/out" 2> "$work/err"
+	echo "$? $(cat "$work/out")|$(cat "$work/err")"
+}
+
+fence_node()
+{
+	result_of env COROSYNC_CLUSTER_CONFIG_FILE="$work/cluster.conf" "$FENCE_NODE" "$@" |
+		sed "s|$FENCE_NODE|fence_node|"
 }
 
 # Run cman_tool_probe, and convert its results to numbered TAP lines.
@@ -356,6 +371,23 @@ cman_tool status > /dev/null 2> "$work/err"
 same parser_pcs_knows_a_node_that_is_off "$(sed 's/^[^:]*: *//; s/ *$//' "$work/err")" \
 	"Cannot open connection to cman, is it running ?"
 
+same help_is_printed_without_corosync "$(result_of cman_tool -h | head -n 1)" \
+	"0 usage: cman_tool OPERATION [OPTION]..."
+same program_version_is_printed "$(result_of cman_tool -V | head -n 1 | cut -d ' ' -f 1,2)" "0 cman_tool"
+same unknown_operation_exits_1 "$(result_of cman_tool nonsense | cut -c 1-3 | head -n 1)" "1 |"
+same services_names_its_replacements "$(result_of cman_tool services)" "1 |cman_tool: the services \
+operation is not supported; use corosync-cpgtool to list groups and systemctl to list services"
+
+use_h="Please use '-h' for usage."
+same fence_node_needs_corosync "$(fence_node n2)" "1 |cannot connect to cman"
+same fence_node_needs_a_name "$(fence_node)" "1 |fence_node: no node name specified
+$use_h"
+same fence_node_rejects_unknown_option "$(fence_node -x n2)" "1 |fence_node: unknown option x
+$use_h"
+same fence_node_prints_its_usage "$(fence_node -h | sed -n '1p; 3p')" "0 |Usage:
+fence_node [options] node_name"
+same fence_node_prints_its_version "$(fence_node -V | cut -d ' ' -f 1,2)" "0 |fence_node"
+
 # -- not quorate, no device --
 
 configure "$knet" "$device" 2 2
@@ -374,6 +406,34 @@ same nodes_without_device_is_byte_exact "$(masked)" "Node  Sts   Inc   Joined   
    2   X      0                        n2.example.com
 ."
 probe nodevice
+
+same wait_returns_for_a_member "$(result_of cman_tool wait)" "0 |"
+same wait_for_quorum_times_out "$(result_of cman_tool wait -q -t 1)" "2 |Timed-out waiting for cluster"
+same kill_of_unknown_node_is_reported_but_exits_0 "$(result_of cman_tool kill -n n9)" \
+	"0 |cman_tool: Can't kill node n9 : No such file or directory"
+same votes_of_unknown_node_are_refused "$(result_of cman_tool votes -n n9 -v 1)" \
+	"1 |cman_tool: can't set votes: No such file or directory"
+
+# -- fence_node, with an agent that is not installed --
+
+same fence_node_reports_missing_configuration "$(fence_node n2 | cut -d : -f 1,2)" \
+	"1 |fence_node: $work/cluster.conf"
+cat > "$work/cluster.conf" <<END
+<cluster name="cluster66" config_version="23"><clusternodes>
+<clusternode name="n1.example.com" nodeid="1"/>
+<clusternode name="n2" nodeid="2"><fence><method name="1"><device name="d"/></method></fence></clusternode>
+</clusternodes><fencedevices><fencedevice name="d" agent="fence_nobody"/></fencedevices></cluster>
+END
+same fence_node_of_unknown_node_exits_2 "$(fence_node n9)" "2 |fence n9 undefined"
+same unfencing_defaults_to_the_local_node "$(fence_node -U)" "2 |unfence n1.example.com undefined"
+same failed_fencing_prints_one_line "$(fence_node n2)" "1 |fence n2 failed"
+same failed_fencing_with_v_prints_the_steps_and_checks_the_agents \
+	"$(fence_node -v n2 | sed '/ output: /d; s/ after [0-9]* ms$//')" \
+	"1 |fence n2 dev 0.0 agent fence_nobody result: error from agent
+fence n2 agent fence_nobody: exit status 127
+fence n2 failed
+error agent-missing: $work/cluster.conf:3: node n2, method 1, device d: agent fence_nobody is not in \
+/usr/sbin, /usr/bin, /sbin or /bin; remedy: install the agent on every node"
 
 # -- a quorum device that casts its vote --
 
