@@ -98,7 +98,9 @@ finds() { # STATUS NAMES...: the check must report exactly these findings
 	cat "$tmp/out" >> "$tmp/findings"
 	[ "$(names)" = "$* " ] || because "finds $(names), wanted $*"
 }
-# Compare the wording of everything that "finds" has seen. Omit what depends on the machine:
+# keep REGEX: of the last findings, keep those with a matching name for "wording".
+keep() { jq --arg names "$1" '.findings |= map(select(.name | test($names)))' "$tmp/out" >> "$tmp/findings"; }
+# Compare the wording of what "finds" and "keep" have collected. Omit what depends on the machine:
 # no-watchdog, the other devices that a search for a label mentions, and the XML parser's message.
 wording() {
 	jq -r '.findings[] | select(.name != "no-watchdog") | "\(.name) (\(.severity)): \(.text) | \(.remedy)"' "$tmp/findings" |
@@ -314,6 +316,7 @@ volatile_keys() {
 bmc_in_cib_is_noticed() {
 	cib_with fence_ipmilan ip=192.0.2.11 pcmk_host_list=n1
 	checked 0 --json -c "$tmp/conf" || return 1
+	keep 'crash-dump|power-key'
 	[[ " $(names)" == *" crash-dump "*" power-key "* ]] || because "finds $(names)"
 }
 host_settings() {
@@ -459,6 +462,7 @@ policy_is_rated() {
 	cib_with "${@:3}"
 	sed -i "s|<nodes>|<crm_config><cluster_property_set id='o'><nvpair id='p' name='no-quorum-policy' value='$2'/></cluster_property_set></crm_config>&|" "$tmp/cib"
 	checked 0 --json -c "$tmp/conf" || return 1
+	keep quorum-policy
 	found=$(jq -r '.findings[] | select(.name == "quorum-policy").severity' "$tmp/out")
 	rm "$tmp/cib"
 	[ "$found" = "$1" ] || because "$2 with $3 is rated '$found'"
