@@ -127,6 +127,19 @@ static const struct timeline_event *first_fencing(const struct incident *i, uint
 	return NULL;
 }
 
+/* Return the nodes that the title names for a cause. A fault of the disk may have one cause per node. */
+static qd_mask title_nodes(const struct incident *i, const struct causes *all,
+			   const struct cause *c)
+{
+	qd_mask nodes = c->nodes;
+
+	if (c->kind == CAUSE_DISK_SLOW)
+		return incident_nodes(i, "disk-slow ");
+	for (uint32_t n = 0; c->kind == CAUSE_DISK_ACCESS && n < all->count; n++)
+		nodes |= all->cause[n].kind == c->kind ? all->cause[n].nodes : 0;
+	return nodes;
+}
+
 uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	const qd_mask newly_fenced = fenced_nodes(i) & ~incident_lost_earlier(i);
@@ -142,8 +155,7 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	c = main_cause(&all);
 	if (c->kind == CAUSE_BLACKOUT || !(fenced | failed | reset) ||
 	    (c->kind == CAUSE_DISK_OUTAGE && !fencing_follows(i, c))) {
-		ADD("%s %s", kinds[c->kind].title,
-		    NAMES(c->kind == CAUSE_DISK_SLOW ? incident_nodes(i, "disk-slow ") : c->nodes));
+		ADD("%s %s", kinds[c->kind].title, NAMES(title_nodes(i, &all, c)));
 		return timeline_event_start_ms(c->event);
 	}
 	if (fenced) {
@@ -459,6 +471,8 @@ static bool is_due_for_fencing(const struct incident *i, uint32_t id)
 
 	for_each_event (e, i) {
 		away = qd_has(e->left, id) || (away && !qd_has(e->joined, id));
+		if (e->data.writer == id && event_is(e, "node-fenced "))
+			away = false; /* the node has won against the side that had lost it */
 		if (e->data.node != id)
 			continue;
 		if (event_is(e, "corosync-lost corosync-killed node-dead fence-requested "))

@@ -326,6 +326,17 @@ TEST(fencing_may_be_in_progress_while_the_loser_writes_heartbeats, pair)
 	has(text, "n2 lost quorum at 22:15:00. Fencing of n2 may be in progress");
 }
 
+TEST(winner_with_an_incomplete_log_is_not_due_for_fencing, pair)
+{
+	membership(100, 1, 1, true);
+	membership(100.1, 2, 2, false);
+	dies(102, 2, 1);
+	state[0].lost = 2;
+	put(110, 1, "node-fenced", 2);
+	assert_causes(1, "partition");
+	lacks(text, "Fencing of n1");
+}
+
 CASE(fencing_of_one_node_does_not_hide_that_of_another, trio, dies(100, 2, 1), dies(100, 3, 1),
      put(105, 1, "node-fenced", 2), assert_causes(1, "unknown+unknown"),
      has(text, "Fencing of n3 may be in progress"))
