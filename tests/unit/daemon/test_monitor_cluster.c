@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of how qdiskd/daemon/monitor_cluster.c logs the problems of the status. */
+/* Tests of how qdiskd/daemon/monitor_cluster.c logs problems, and what it exchanges with peers. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -128,4 +128,56 @@ TEST(countdown_is_logged_as_an_error_and_again_only_if_its_end_moves, setup)
 	is(last_level, LOG_ERR);
 	d.snapshot.node[1].timer.due_ms += 1800000;
 	expect(100, "-/2 ");
+}
+
+/* ---- What the daemons exchange ---- */
+
+static struct cs_values sent, received[QD_NODE_MAX];
+
+void cs_values(struct cs *cs, uint32_t node_id, const struct cs_values *local,
+	       struct cs_values ret_reported[QD_NODE_MAX])
+{
+	(void)cs;
+	received[node_id - 1] = sent = *local;
+	memcpy(ret_reported, received, sizeof(received));
+}
+
+static void connected(void)
+{
+	setup();
+	memset(received, 0, sizeof(received));
+	d.params.node_id = 1;
+	d.params.nodes = d.cs_state.members = 7;
+}
+
+TEST(reason_of_a_window_is_learned_passed_on_and_forgotten_with_its_order, connected)
+{
+	d.engine.state.maintenance.order = 4;
+	received[1] = (struct cs_values){ .window_order = 4, .window_reason = "firmware" };
+	received[2] = (struct cs_values){ .window_order = 3, .window_reason = "older" };
+	values_check(&d, 0);
+	assert_string_equal(d.snapshot.maintenance_reason, "firmware");
+	values_check(&d, 0);
+	assert_string_equal(sent.window_reason, "firmware");
+	is(sent.window_order, 4);
+	d.engine.state.maintenance.order = 5;
+	values_check(&d, 0);
+	assert_string_equal(d.snapshot.maintenance_reason, "");
+}
+
+TEST(node_learns_the_earliest_countdown_that_a_member_has_for_it, connected)
+{
+	const struct status_timer *timer = &d.cluster_monitor.own_timer;
+
+	d.snapshot.node[1].timer = (struct status_timer){ STATUS_TIMER_PATH, 1, 61000 };
+	d.snapshot.node[2].timer = (struct status_timer){ STATUS_TIMER_PATH, 1, 31000 };
+	values_check(&d, 1000);
+	is(timer->kind, STATUS_TIMER_NONE);
+	received[1].countdown[0] = sent.countdown[1];
+	received[2].countdown[0] = sent.countdown[2];
+	values_check(&d, 5000);
+	is(timer->kind, STATUS_TIMER_PATH), is(timer->due_ms, 35000);
+	d.cs_state.members = 3;
+	values_check(&d, 5000);
+	is(timer->due_ms, 65000);
 }
