@@ -113,6 +113,9 @@ stop_without_a_shutdown_record_leaves_the_watchdog_armed() {
 	lun_all err w
 	service_signal qdiskd 2 TERM
 	await 30 log_contains 2 "watchdog /run/fakedog/watchdog stays armed"
+	log_contains 2 "write failed: Input/output error; retrying"
+	[ "$(log_count 2 "write failed: ")" = 1 ]
+	await 15 status_is 1 '.counts.io_errors > 0 and .latency.failing != null' true
 	await 15 node_off 2
 	watchdog_logged 2 expired
 	lun_all ok
@@ -170,8 +173,10 @@ watchdog_is_petted_while_all_nodes_report_disk_failure() {
 		[ $(($(watchdog_pets "$n") - pets[n])) -ge $((2200 / CONF_INTERVAL_MS / 2)) ]
 	done
 	nodes_quorate 1,2
+	await 15 status_is 1 '[.latency.in_flight_ms > 0, .counts.io_late > 0, .counts.votes_lost > 0, .safe] | join(" ")' "true true true false"
 	lun_all ok
 	await $((3 * RIG_MASTER_S)) agree 1 2
+	await 15 status_is 1 .safe true
 	for n in 1 2; do refute watchdog_logged "$n" expired; done
 }
 

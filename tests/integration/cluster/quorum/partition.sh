@@ -48,8 +48,30 @@ winners_of_a_split_die_and_the_loser_takes_over() {
 	cluster_restore
 }
 
+# A reload adds two heuristics to one node. The first keeps its score sufficient, so that the failure
+# of the second does not partition the cluster.
+failed_heuristic_is_reported_and_a_sufficient_score_keeps_the_vote() {
+	local scores='"\(.score)/\(.score_max) \([.heuristics[].up])"' program='touch /run/works/ran'
+	node_exec 1 mkdir /run/works
+	sed -i "s|<quorumd |&min_score=\"1\" |; s|</quorumd>|<heuristic program=\"true\" score=\"1\"/><heuristic program=\"$program\" score=\"2\" interval=\"0.2\" tko=\"2\"/>&|" "$RIG_ST/n1/cluster.conf"
+	node_exec 1 "$RIG_BUILD/qdisk-tool" reload > /dev/null
+	await 15 status_is 1 "$scores" "3/3 [true,true]"
+	await 15 node_exec 1 test -e /run/works/ran
+	node_exec 1 mv /run/works /run/broken
+	await 15 status_is 1 "$scores" "1/3 [true,false]"
+	await 15 status_is 2 '.nodes[0] | "\(.score)/\(.score_max)"' 1/3
+	log_contains 1 "Heuristic: '$program' DOWN"
+	await 15 agree 1 2 3
+	node_exec 1 mv /run/broken /run/works
+	await 15 status_is 1 "$scores" "3/3 [true,true]"
+	log_contains 1 "Heuristic: '$program' UP"
+	told 1
+	await 15 status_is 1 "$scores" "1/1 []"
+}
+
 cluster_start 3 sector=4096
 scenario cluster_starts
+scenario failed_heuristic_is_reported_and_a_sufficient_score_keeps_the_vote
 scenario split_with_the_master_in_the_majority
 scenario split_with_the_master_alone_is_won_by_the_majority
 scenario winners_of_a_split_die_and_the_loser_takes_over
