@@ -54,8 +54,10 @@ emulated_tests='set -e; cd %p
 for name; do
 	case $name in
 	unstable)
+		# Only an upload to Debian's archive has a bug report to close.
 		check builds_on_unstable_and_satisfies_lintian builds "$name" unstable amd64 amd64 \
-			--arch-all --source --run-lintian --lintian-opts='--fail-on error,warning'
+			--arch-all --source --run-lintian \
+			--lintian-opts='--fail-on error,warning --suppress-tags initial-upload-closes-no-bugs'
 		check unit_tests_pass_on_unstable unit_tests_ran "$name"
 		;;
 	32bit)
