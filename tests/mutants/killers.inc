@@ -14,7 +14,7 @@ objects_build() {
 	[[ $changed != *.h* ]] || files=$(echo qdiskd/{format,guard,protocol,params,check,engine}/*.c)
 	objects=()
 	for file in $files; do
-		(cd "$dir" && ${CC:-gcc} -std=gnu11 "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -DQD_HEURISTICSDIR='"/"' \
+		(cd "$dir" && ${CC:-gcc} -std=gnu11 "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -DQD_HEURISTICSDIR='"/"' -DQD_SBINDIR='"/"' \
 			-Iinclude -iquote qdiskd -c -o "${file%.c}.o" "$file") || { echo "does not compile"; return 1; }
 		objects+=("$dir/${file%.c}.o")
 	done

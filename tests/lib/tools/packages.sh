@@ -77,7 +77,7 @@ rig_fail() {
 }
 
 namespaces_check() {
-	error=$(unshare --pid --mount --net --uts --ipc --fork --mount-proc true 2>&1) ||
+	error=$(unshare --pid --mount --net --uts --ipc --fork --mount-proc "$(dirname "$0")/../rig/no-sysrq.sh" true 2>&1) ||
 		rig_fail "namespaces, which cannot be created here ($error)" \
 			"Use a virtual machine, or start the container with --privileged."
 }
@@ -107,7 +107,7 @@ rig_check() {
 		return
 	fi
 	# If one of these programs is missing, it is among the packages that are handled next.
-	! command -v unshare > /dev/null || namespaces_check
+	! command -v unshare > /dev/null || ! command -v mount > /dev/null || namespaces_check
 	! command -v losetup > /dev/null || loop_check
 }
 
