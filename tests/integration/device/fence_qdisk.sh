@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Tests the options, metadata and results of the fence agent fence_qdisk, and the commands
-# fence-ack, reload and maintenance of qdisk-tool. A script with prepared replies stands in for
-# qdiskd. Needs socat.
+# fence-ack, reload and maintenance of qdisk-tool. No qdiskd runs; a script answers on its socket
+# with prepared replies. Needs socat.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 command -v socat > /dev/null || skip_all "socat is not installed"

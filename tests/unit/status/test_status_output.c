@@ -47,7 +47,7 @@ TEST(verbose_status_prints_each_kind_of_member_in_its_unit)
 		(struct screen){ .width = 80, .color = true }, true, TOOL_NO);
 }
 
-/* Render the status of a daemon for which "/" stands in as both the program and the configuration. */
+/* Render the status of a daemon that reports "/" as the path of its program and configuration. */
 static const char *with_files(bool replaced, long long read_s)
 {
 	static char shown[4096];
