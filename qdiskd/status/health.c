@@ -79,7 +79,7 @@ static qd_mask running(const struct status_snapshot *s)
 }
 
 /* Return the node of a pair that has lost the disk, but would get the vote in outage mode once it has
- * fenced its peer; or 0. */
+ * fenced its peer; or 0. In a pair, readiness for outage mode follows from the settings alone. */
 static qd_mask diskless_heir(const struct status_snapshot *s)
 {
 	if (s->node_count != 2 || !s->outage.possible)
@@ -1354,6 +1354,10 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (s->check_error[0]) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: 'qdisk-tool check' reports an error.");
+	} else if (s->differs[0]) {
+		/* The predictions apply this node's settings to all nodes. */
+		qd_text_add(text, sizeof(text),
+			    "cannot be assessed: the nodes are using different settings.");
 	} else if (election_runs(s)) {
 		qd_text_add(text, sizeof(text), "cannot be assessed: a master is being elected.");
 	} else if (member_falls_silent(s)) {

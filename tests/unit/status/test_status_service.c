@@ -403,6 +403,10 @@ CASE(peer_without_the_disk_needs_outage_mode_to_take_over, pair_serves_on_n1,
 CASE(peer_without_the_disk_needs_fencing_to_take_over, pair_serves_on_n1,
      snapshot.corosync.disk_failed = N2, snapshot.suspension = STATUS_SUSPENDED_DISABLED,
      cluster->fencing_disabled = true, expect(FAILS, "node disk network "))
+CASE(peer_with_other_settings_is_not_assumed_to_take_over, pair_serves_on_n1,
+     snapshot.corosync.disk_failed = N2,
+     strcpy(snapshot.differs, "outage_mode 1 here, 0 on node n2"),
+     expect("cannot be assessed: the nodes are using different settings", ALL))
 CASE(stalled_traffic_suspends_the_verdict, pair_serves_on_n1, snapshot.traffic_stalled = true,
      expect("cannot be assessed: a failure may be in progress", ALL),
      has(reply, "\"traffic-stalled\""))
