@@ -124,7 +124,7 @@ static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_s
 		return;
 	(void)snprintf(s->node[id - 1].name, sizeof(s->node[id - 1].name), "%s", b.ext.node_name);
 	s->node[id - 1].heartbeat_timeout_ms = (uint64_t)b.ext.interval_ms * b.ext.tko;
-	fenced = b.ext.fence_result == QD_FENCE_SUCCESS || b.ext.fence_result == QD_FENCE_FABRIC;
+	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
 	if (b.state == QD_STATE_EVICTED)
 		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted",
 			       "the quorum disk holds an eviction notice", 0);
@@ -133,7 +133,7 @@ static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_s
 			       fenced ? "node-fenced" : "fencing-failed",
 			       fenced ? "the slot records the node as fenced"
 				      : "the slot records that fencing failed",
-			       b.ext.fence_result == QD_FENCE_FABRIC ? QD_FENCED_FABRIC : 0);
+			       0);
 	if (b.ext.flags & QD_EXT_LEAVING)
 		add_slot_event(s, id, id, b.wall_s, "stopping", "the slot records a clean stop", 0);
 	if (!qd_history_read(slot + QD_HISTORY_OFFSET, id, &history))
