@@ -30,7 +30,8 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
 	struct daemon *d = arg;
 
-	if (outcome != FENCE_SUCCEEDED)
+	d->snapshot.links_unknown = outcome != FENCE_SUCCEEDED;
+	if (d->snapshot.links_unknown)
 		memset(d->snapshot.link_down, 0, sizeof(d->snapshot.link_down));
 	d->link_monitor.due_ms = now_ms + PERIOD_MS;
 }
@@ -46,6 +47,7 @@ void link_monitor_tick(struct daemon *d)
 	if (!d->cs_config.several_links || d->cs_state.members != m->members)
 		m->due_ms = now_ms + PERIOD_MS;
 	m->members = d->cs_state.members;
+	d->snapshot.links_unknown &= d->cs_config.several_links;
 	for (unsigned link = 0; link < QD_LINKS_MAX; link++)
 		d->snapshot.link_down[link] &= d->cs_config.several_links ? m->members : 0;
 	if (m->helper.running || now_ms < m->due_ms)

@@ -14,7 +14,8 @@ struct link_monitor {
 	uint64_t due_ms; /* when to ask next */
 };
 
-/** Start a query if one is due. It updates d->snapshot.link_down. Call this at each tick. */
+/** Start a query if one is due. It updates link_down and links_unknown in d->snapshot. Call this at
+ * each tick. */
 void link_monitor_tick(struct daemon *d);
 
 #endif

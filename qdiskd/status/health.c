@@ -1157,6 +1157,14 @@ static void find_links(struct problem_search *f)
 			"a corosync link is down: %s", links);
 }
 
+static void find_unknown_links(struct problem_search *f)
+{
+	if (f->s->links_unknown && f->s->corosync.connected)
+		add_problem(
+			f, WARNING, "run 'corosync-cfgtool -n' to see the links",
+			"the state of corosync's links is unknown, because qdiskd's query has failed");
+}
+
 static void find_stall(struct problem_search *f)
 {
 	if (f->s->traffic_stalled && f->s->corosync.connected)
@@ -1214,6 +1222,7 @@ const struct problem_type problem_types[] = {
 	{ "disk-slow", .find = find_disk_slow },
 	{ "path-lost", .find = find_paths, .logged = true },
 	{ "link-down", .find = find_links, .logged = true },
+	{ "links-unknown", .find = find_unknown_links },
 	{ "unknown-node", .find = find_strays, .logged = true },
 	{ "slot-unreadable", .find = find_unreadable_slots },
 	/* This waits longer than a start of qdiskd takes. */

@@ -213,6 +213,7 @@ struct status_snapshot {
 	char maintenance_reason[STATUS_WINDOW_REASON_LEN]; /* the administrator's; "" if unknown */
 	bool traffic_stalled;				   /* see qd_traffic_stalled() */
 	qd_mask link_down[QD_LINKS_MAX];   /* the peers that each corosync link does not reach */
+	bool links_unknown;		   /* the last query of the links has failed */
 	qd_mask strays;			   /* nodes that write heartbeats, but are not configured */
 	char stray_name[QD_NODE_NAME_LEN]; /* what the first of them calls itself */
 	char reject_reason

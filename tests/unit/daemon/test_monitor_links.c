@@ -64,3 +64,9 @@ CASE(failed_query_drops_the_last_result, setup, query(NULL), is(d.snapshot.link_
 
 CASE(query_that_cannot_be_started_drops_the_last_result, setup, start_error = -EAGAIN, query("0 2"),
      is(d.snapshot.link_down[1], 0))
+
+CASE(links_are_unknown_until_a_query_succeeds, setup, query(NULL),
+     is(d.snapshot.links_unknown, true), query("0 0"), is(d.snapshot.links_unknown, false))
+
+CASE(single_link_is_never_unknown, setup, query(NULL), d.cs_config.several_links = false,
+     query(NULL), is(d.snapshot.links_unknown, false))

@@ -153,7 +153,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->corosync.device_disabled = s->two_node = false;
 	s->unused_slots_fail = s->storage.in_cib = true;
 	s->restart_required = false;
-	s->traffic_stalled = true;
+	s->traffic_stalled = s->links_unknown = true;
 	s->has_guests = true;
 	s->node_count = QD_NODE_MAX;
 	s->heuristic_count = QD_HEURISTICS_MAX;

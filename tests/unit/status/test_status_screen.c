@@ -471,6 +471,9 @@ CASE(status_names_each_link_that_is_down, setup, all_healthy(), snapshot.link_do
      snapshot.link_down[3] = 6,
      assert_shows("  ! a corosync link is down: link 0 to n2; link 3 to n2 and n3\n"))
 
+CASE(status_says_that_the_links_are_unknown, setup, all_healthy(), snapshot.links_unknown = true,
+     assert_shows("  ! the state of corosync's links is unknown"))
+
 CASE(status_names_a_removed_node_that_writes_to_the_disk, setup, two_nodes(),
      snapshot.strays = qd_bit(3), strcpy(snapshot.stray_name, "n3"),
      assert_shows("would NOT survive"), assert_shows("  ! node ID 3 (n3) is writing to the"))
