@@ -6,43 +6,17 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../test.h"
+#include "daemon_fixture.h"
 
-#include "daemon/daemon.h"
-#include "daemon/clock.h"
-#include "daemon/context.h"
-
-static struct daemon d;
-static uint64_t now_s;
 static uint32_t fenced;	  /* the node that is being fenced; 0 if none */
 static char tested[1024]; /* the nodes whose devices were tested, such as "n2 n3 " */
 static const char *last_task;
-static unsigned cancelled;
 static enum fence_outcome outcome_of_n2;
-
-uint64_t daemon_now_ms(void)
-{
-	return 1000 * now_s;
-}
-
-const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
-{
-	(void)daemon, (void)id;
-	return "n2";
-}
 
 bool fence_busy(const struct fence *f, uint32_t node_id)
 {
 	(void)f;
 	return node_id == fenced;
-}
-
-struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
-				const char *name)
-{
-	return (struct fence_task){
-		.config = config, .node_id = node_id, .self_id = self_id, .name = name
-	};
 }
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
@@ -52,12 +26,6 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	last_task = name;
 	qd_text_add(tested, sizeof(tested), "n%u ", task->node_id);
 	return 0;
-}
-
-void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
-{
-	(void)helper, (void)runner;
-	cancelled++;
 }
 
 /* Start the daemon as node `self_id` of a three-node cluster. */
@@ -80,7 +48,7 @@ static void start_as(uint32_t self_id)
 
 static void setup(void)
 {
-	now_s = 1000000;
+	clock_ms = 1000000000;
 	outcome_of_n2 = FENCE_SUCCEEDED;
 	start_as(1);
 }
@@ -92,7 +60,7 @@ static const char *pass(unsigned seconds)
 
 	tested[0] = '\0';
 	while (seconds--) {
-		now_s++;
+		clock_ms += 1000;
 		if (d.fence_monitor.node) {
 			helper->on_message(helper->arg, FENCE_MSG_STEP, "the device answers");
 			helper->done(helper->arg,
@@ -123,7 +91,7 @@ TEST(fence_device_is_not_tested_by_two_nodes_at_once, setup)
 		start_as(self_id);
 		while (!strstr(tested, "n3"))
 			(void)pass(1);
-		at_s[self_id] = now_s;
+		at_s[self_id] = clock_ms / 1000;
 	}
 	assert_true(at_s[2] >= at_s[1] + 5);
 }

@@ -3,27 +3,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "../test.h"
+#include "daemon_fixture.h"
 
-#include "daemon/daemon.h"
-#include "daemon/clock.h"
-
-static struct daemon d;
-static uint64_t now_s;
 static int start_error;
-
-uint64_t daemon_now_ms(void)
-{
-	return 1000 * now_s;
-}
-
-struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
-				const char *name)
-{
-	return (struct fence_task){
-		.config = config, .node_id = node_id, .self_id = self_id, .name = name
-	};
-}
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
@@ -38,7 +20,7 @@ static void query(const char *result)
 {
 	struct fence_helper *helper = &d.link_monitor.helper;
 
-	now_s += 10;
+	clock_ms += 10000;
 	link_monitor_tick(&d);
 	if (!helper->running)
 		return;

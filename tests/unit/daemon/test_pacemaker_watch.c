@@ -9,28 +9,10 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "../test.h"
+#include "daemon_fixture.h"
 
-#include "daemon/daemon.h"
-#include "daemon/clock.h"
-
-static struct daemon d;
-static uint64_t now_s;
 static struct survey pacemaker; /* what the helper finds */
 static bool helper_crashes;
-
-uint64_t daemon_now_ms(void)
-{
-	return 1000 * now_s;
-}
-
-struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
-				const char *name)
-{
-	return (struct fence_task){
-		.config = config, .node_id = node_id, .self_id = self_id, .name = name
-	};
-}
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
@@ -65,7 +47,7 @@ static unsigned pass(unsigned seconds)
 	char text[256];
 
 	while (seconds--) {
-		now_s++;
+		clock_ms += 1000;
 		pacemaker_watch_tick(&d);
 		if (!helper->running)
 			continue;

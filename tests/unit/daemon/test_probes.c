@@ -3,27 +3,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "../test.h"
+#include "daemon_fixture.h"
 
-#include "daemon/daemon.h"
-#include "daemon/clock.h"
-#include "daemon/context.h"
-
-static struct daemon d;
-static uint64_t clock_ms;
 static unsigned pings;
 static unsigned logins, history_reads;
-
-uint64_t daemon_now_ms(void)
-{
-	return clock_ms;
-}
-
-const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
-{
-	(void)daemon, (void)id;
-	return "n2";
-}
 
 void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
 {
@@ -36,14 +19,6 @@ bool fence_busy(const struct fence *f, uint32_t node_id)
 	return false;
 }
 
-struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
-				const char *name)
-{
-	return (struct fence_task){
-		.config = config, .node_id = node_id, .self_id = self_id, .name = name
-	};
-}
-
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
 {
@@ -53,12 +28,6 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	history_reads += strcmp(name, FENCE_TASK_PROBE_HISTORY) == 0;
 	helper->running = true;
 	return 0;
-}
-
-void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
-{
-	(void)runner;
-	helper->running = false;
 }
 
 void fence_monitor_stop(struct daemon *daemon)

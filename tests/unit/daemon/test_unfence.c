@@ -3,35 +3,10 @@
  * helper. tests/integration/cluster/fencing/false_success.sh tests the same with real processes. */
 #include <string.h>
 
-#include "../test.h"
+#include "daemon_fixture.h"
 
-#include "daemon/daemon.h"
-#include "daemon/clock.h"
-#include "daemon/context.h"
-
-static struct daemon d;
-static uint64_t now_s;
 static unsigned unfencings, checks;
 static enum fence_outcome unfence_outcome, check_outcome, running_outcome;
-
-uint64_t daemon_now_ms(void)
-{
-	return 1000 * now_s;
-}
-
-const char *daemon_node_name(const struct daemon *daemon, uint32_t id)
-{
-	(void)daemon, (void)id;
-	return "n1";
-}
-
-struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
-				const char *name)
-{
-	return (struct fence_task){
-		.config = config, .node_id = node_id, .self_id = self_id, .name = name
-	};
-}
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
@@ -47,19 +22,13 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	return 0;
 }
 
-void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
-{
-	(void)runner;
-	helper->running = false;
-}
-
 /* Let time pass. Each task takes one second. */
 static void pass(unsigned seconds)
 {
 	struct fence_helper *helper = &d.unfencing.helper;
 
 	while (seconds--) {
-		now_s++;
+		clock_ms += 1000;
 		if (helper->running) {
 			helper->running = false;
 			helper->done(helper->arg, running_outcome, daemon_now_ms());
