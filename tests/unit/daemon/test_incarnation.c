@@ -48,6 +48,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 	left_off = seen->leave_off;
 	history_since_s = seen->since_s;
 	assert_false(agent_runs);
+	assert_false(d.fence_monitor.helper.running);
 	agent_runs = true;
 	agents_started++;
 	return 0;
@@ -80,17 +81,18 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	return 0;
 }
 
+void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
+{
+	(void)runner;
+	helper->running = false;
+}
+
 /* The remaining stubs only satisfy the linker. */
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
 	(void)config, (void)node_id, (void)self_id, (void)name;
 	return (struct fence_task){ 0 };
-}
-
-void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
-{
-	(void)helper, (void)runner;
 }
 
 void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds)
@@ -549,6 +551,15 @@ CASE(request_for_off_applies_to_one_incarnation, setup, replies("fence n2 5 off"
 CASE(request_for_a_reboot_overrides_stonith_action, setup, d.pacemaker.survey.action_off = true,
      replies("fence n2 5", "runs "), assert_false(fencing_leaves_off(FAILED_ONE)))
 
+/* A device may allow only one session. The stub of fence_start() checks the order. */
+TEST(periodic_test_of_the_devices_is_cancelled_before_fencing_starts, setup)
+{
+	d.fence_monitor.node = 2;
+	d.fence_monitor.helper.running = true;
+	fencing_request(&d, 2, FAILED_ONE);
+	is(agents_started, 1);
+}
+
 /* ---- Requests that bring the periodic test of the fence devices forward ---- */
 
 static bool causes_a_test(const char *request)
@@ -573,6 +584,24 @@ TEST(failed_test_of_an_administrator_counts_at_once_and_a_success_is_verified, s
 	assert_string_equal(d.fence_monitor.problem[1], "no route");
 	assert_true(causes_a_test(tested(FENCE_SUCCEEDED)));
 	assert_string_equal(d.fence_monitor.problem[1], "no route");
+}
+
+TEST(success_of_an_administrator_needs_no_second_test_if_no_problem_is_recorded, setup)
+{
+	d.fence_monitor.period_ms = 3600000;
+	assert_false(causes_a_test(tested(FENCE_SUCCEEDED)));
+	replies(tested(FENCE_SUCCEEDED), "ok the test result is recorded");
+}
+
+/* The daemon never tests its own node's devices, so only an administrator can end this problem. */
+TEST(success_of_an_administrator_clears_the_problem_of_the_own_node, setup)
+{
+	d.params.node_id = 2;
+	d.fence_monitor.period_ms = 3600000;
+	replies(tested(FENCE_FAILED), "ok ");
+	assert_string_equal(d.fence_monitor.problem[1], "no route");
+	replies(tested(FENCE_SUCCEEDED), "ok the test result is recorded");
+	assert_string_equal(d.fence_monitor.problem[1], "");
 }
 
 CASE(devices_are_tested_at_once_after_storage_fencing, setup,
