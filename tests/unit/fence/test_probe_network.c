@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Tests of what fence/probe.c reports about this node's network. The kernel's interfaces and routes
+ * and corosync's addresses are stubs, and ping is a script.
+ */
+#include "agent_fixture.h"
+
+#include <errno.h>
+
+#include "corosync/cs.h"
+#include "system/network.h"
+
+#define LINK_INTERFACE "eth0" /* carries all of corosync's links */
+
+static int link_count;
+static unsigned links_with_carrier;   /* bit N stands for link N */
+static const char *gateway_interface; /* that of the default route; NULL if there is none */
+
+/* The address family serves as the number of the link. */
+int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_LINKS_MAX])
+{
+	(void)node_id;
+	for (int i = 0; i < link_count; i++)
+		ret_address[i].ss_family = (sa_family_t)i;
+	return link_count;
+}
+
+int network_has_carrier(const struct sockaddr_storage *address)
+{
+	return (links_with_carrier >> address->ss_family & 1) != 0;
+}
+
+bool network_is_on_link(const char *interface, const struct sockaddr_storage *address)
+{
+	(void)address;
+	return strcmp(interface, LINK_INTERFACE) == 0;
+}
+
+bool network_gateway(network_filter_fn filter, const void *arg,
+		     char ret_gateway[NETWORK_GATEWAY_LEN])
+{
+	(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "192.0.2.1");
+	return gateway_interface && filter(gateway_interface, arg);
+}
+
+/* Both links have carrier, and their network has the default gateway. */
+static void setup(void)
+{
+	agents_setup();
+	plan(&config, 1, "-");
+	link_count = 2;
+	links_with_carrier = 3;
+	gateway_interface = LINK_INTERFACE;
+}
+
+/* Probe the network while a ping of the gateway ends with this exit status. */
+static void probe(int ping_status)
+{
+	char script[128];
+
+	(void)snprintf(script, sizeof(script),
+		       "#!/bin/sh\ntest \"$4\" = 192.0.2.1 || exit 2\nexit %d\n", ping_status);
+	file("ping", 0755, script);
+	notes[0] = '\0';
+	is(fence_probe_network(session_for(1)), FENCE_SUCCEEDED);
+}
+
+static const char *result(unsigned flags, const char *finding)
+{
+	static char text[128];
+
+	(void)snprintf(text, sizeof(text), "%u %s\n", flags, finding);
+	return text;
+}
+
+#define REPORTS_ONLY(flags, finding) assert_string_equal(notes, result(flags, finding))
+#define NO_GATEWAY		     "there is no default gateway on a network of corosync or of the services"
+
+CASE(gateway_that_answers_is_reported, setup, probe(0),
+     REPORTS_ONLY(QD_EXT_GATEWAY_ANSWERS, "the default gateway answers"))
+CASE(silent_gateway_is_reported, setup, probe(1),
+     REPORTS_ONLY(QD_EXT_GATEWAY_SILENT, "the default gateway does not answer"))
+CASE(failure_of_ping_does_not_count_as_a_silent_gateway, setup, probe(2),
+     REPORTS_ONLY(0, "ping has failed, so the default gateway was not tested"))
+CASE(missing_gateway_sets_no_flag, setup, gateway_interface = NULL, probe(0),
+     REPORTS_ONLY(0, NO_GATEWAY))
+CASE(gateway_on_another_network_is_ignored, setup, gateway_interface = "eth1", probe(0),
+     REPORTS_ONLY(0, NO_GATEWAY))
+CASE(loss_of_carrier_is_reported_only_if_it_affects_all_links, setup, links_with_carrier = 2,
+     probe(1), lacks(notes, "carrier"), links_with_carrier = 0, probe(1),
+     has(notes, result(QD_EXT_NO_CARRIER, "no corosync link has carrier")))
+CASE(unknown_links_do_not_count_as_loss_of_carrier, setup, link_count = -ENOTCONN, probe(0),
+     REPORTS_ONLY(0, NO_GATEWAY))
