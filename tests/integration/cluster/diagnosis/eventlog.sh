@@ -69,6 +69,23 @@ a_hung_disk_loses_no_event() {
 	cluster_restore
 }
 
+# The cluster is quiet when the fault ends, so no further event makes the daemon write again.
+failed_write_is_repeated_without_a_further_event() {
+	local before
+	before=$(starts_listed 2)
+	qdiskd_stop 2
+	lun_path 2 err w at=$((EVENT_LOG + EACH))+$EACH
+	qdiskd_start 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
+	await 30 log_contains 2 "cannot write the event log on the quorum disk: Input/output error; retrying"
+	starts_listed_are 2 "$before"
+	lun_path 2 ok
+	await 30 starts_listed_are 2 $((before + 1))
+}
+# The listing also infers starts from the slots. Only those from the event log name the version.
+starts_listed() { events 1 2> /dev/null | grep -c "  n$1 *qdiskd [0-9].* has started"; }
+starts_listed_are() { [ "$(starts_listed "$1")" = "$2" ]; }
+
 # The clock of node 3 is an hour ahead. The other nodes must convert its events to their own time.
 clock_offset_is_reported_and_corrected() {
 	local now
@@ -109,6 +126,7 @@ scenario any_node_lists_the_events_of_a_dead_node
 scenario since_option_omits_older_events
 scenario damaged_and_foreign_events_are_omitted_and_reported
 scenario a_hung_disk_loses_no_event
+scenario failed_write_is_repeated_without_a_further_event
 scenario clock_offset_is_reported_and_corrected
 scenario a_restart_waits_for_the_last_event
 tap_done
