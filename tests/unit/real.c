@@ -2,6 +2,7 @@
 /* Helpers for unit tests that use real files and processes. See real.h. */
 #include "real.h"
 
+#include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,6 +28,18 @@ int64_t asleep_ms(void)
 	assert_int_equal(fscanf(f, "%llu %llu", &ran_ns, &waited_ns), 2);
 	(void)fclose(f);
 	return (int64_t)now_ms() - (int64_t)((ran_ns + waited_ns) / 1000000);
+}
+
+unsigned descriptor_count(void)
+{
+	unsigned count = 0;
+	DIR *d = opendir("/proc/self/fd");
+
+	assert_non_null(d);
+	for (struct dirent *e = readdir(d); e; e = readdir(d))
+		count++;
+	(void)closedir(d);
+	return count;
 }
 
 const char *file_text_with(const char *path, const char *needle)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Clocks and a bounded wait, for unit tests that use real files and processes. */
+/* Clocks, counts and a bounded wait, for unit tests that use real files and processes. */
 #ifndef TEST_REAL_H
 #define TEST_REAL_H
 
@@ -13,6 +13,9 @@ uint64_t now_ms(void);
  * only differences are meaningful. Time spent waiting for a CPU on a busy machine does not count.
  */
 int64_t asleep_ms(void);
+
+/* Return the number of open descriptors plus a constant, so only differences are meaningful. */
+unsigned descriptor_count(void);
 
 /*
  * Wait until the file contains `needle`, and return its text in a static buffer. The test fails if

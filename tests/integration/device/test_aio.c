@@ -118,6 +118,30 @@ TEST(aio_write_stays_durable_when_the_kernel_rejects_nowait)
 	loop_disk_destroy(&disk);
 }
 
+static void read_succeeds(struct disk *disk, uint32_t slot_count)
+{
+	is(aio_read_slots(disk->aio, slot_count), 0);
+	is(loop_disk_wait(disk, 1, 60000), 1);
+	is(disk->last.result, 0);
+}
+
+/* A device may reject only the long reads. The short ones must then still not block. */
+TEST(aio_nowait_is_dropped_only_for_the_rejected_kind_of_request)
+{
+	struct disk disk;
+
+	test_after(accept_all_flags);
+	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
+	rejected_flags = RWF_NOWAIT;
+	read_succeeds(&disk, SLOTS);
+	assert_false(aio_nowait(disk.aio, AIO_READ));
+	assert_true(aio_nowait(disk.aio, AIO_WRITE));
+	rejected_flags = 0;
+	read_succeeds(&disk, 1);
+	assert_true(aio_nowait(disk.aio, AIO_READ));
+	loop_disk_destroy(&disk);
+}
+
 TEST(aio_durable_write_fails_when_the_kernel_rejects_dsync)
 {
 	const uint8_t block[512] = { 1 };

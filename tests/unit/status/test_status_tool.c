@@ -176,6 +176,16 @@ TEST(tool_query_returns_enoent_without_a_daemon, setup)
 	assert_int_equal(tool_ask(file_path, "status", 1000, reply, sizeof(reply)), -ENOENT);
 }
 
+/* Some commands repeat their query for as long as they run. */
+TEST(tool_query_leaves_no_descriptor_open, setup)
+{
+	const unsigned before = descriptor_count();
+
+	is(tool_ask("/no/such/socket", "status", 1000, reply, sizeof(reply)), -ENOENT);
+	is(tool_ask(socket_path, "status", 1, reply, sizeof(reply)), -ETIMEDOUT);
+	is(descriptor_count(), before);
+}
+
 TEST(tool_query_times_out_if_the_daemon_hangs, setup)
 {
 	uint64_t start_ms = now_ms();

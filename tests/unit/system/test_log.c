@@ -311,7 +311,8 @@ TEST(crash_dumps_the_blackbox_and_terminates_by_the_same_signal, log_setup)
 	init(false, false);
 	pid = fork();
 	if (pid == 0) {
-		(void)log_dump_on_crash(dump_path);
+		if (log_dump_on_crash(dump_path) != 0)
+			_exit(1);
 		log_line(LOG_DEBUG, "about to crash");
 		(void)raise(SIGFPE);
 		_exit(0);

@@ -2,7 +2,6 @@
 /* Tests of runner.c with real processes: exit statuses, input and output, and resource limits. */
 #include "runner_fixture.h"
 
-#include <dirent.h>
 #include <sys/resource.h>
 
 TEST(runner_reports_exit_status, setup)
@@ -146,16 +145,25 @@ TEST(runner_callback_starts_the_next_in_the_same_slot, setup)
 	assert_string_equal(seen.output, "second\n");
 }
 
-static unsigned descriptors(void)
+/* The limit leaves room for the input file, but not for the two ends of the output pipe. */
+TEST(runner_start_that_runs_out_of_descriptors_leaks_none, setup)
 {
-	unsigned count = 0;
-	DIR *d = opendir("/proc/self/fd");
+	struct rlimit usual, low;
+	unsigned before;
+	int lowest_free, rc;
 
-	assert_non_null(d);
-	for (struct dirent *e = readdir(d); e; e = readdir(d))
-		count++;
-	(void)closedir(d);
-	return count;
+	shell_run("exit 0", "text", 5000); /* the first command starts the spawning thread */
+	turn_until_idle();
+	before = descriptor_count();
+	lowest_free = dup(STDERR_FILENO);
+	is(close(lowest_free), 0);
+	is(getrlimit(RLIMIT_NOFILE, &usual), 0);
+	low = (struct rlimit){ .rlim_cur = (rlim_t)lowest_free + 1, .rlim_max = usual.rlim_max };
+	is(setrlimit(RLIMIT_NOFILE, &low), 0);
+	rc = start(0);
+	is(setrlimit(RLIMIT_NOFILE, &usual), 0);
+	is(rc, -EMFILE);
+	assert_true(descriptor_count() <= before);
 }
 
 TEST(runner_many_runs_leak_neither_descriptors_nor_zombies, setup)
@@ -163,14 +171,14 @@ TEST(runner_many_runs_leak_neither_descriptors_nor_zombies, setup)
 	unsigned before;
 
 	shell_run("exit 0", NULL, 5000); /* the first command starts the spawning thread */
-	before = descriptors();
+	before = descriptor_count();
 	for (int i = 0; i < 100; i++) {
 		shell_run(i % 2 ? "exit 0" : "sleep 9", "text", i % 2 ? 5000 : 5);
 		for (int n = 0; (runner.slot[0].state != RUNNER_IDLE) && n < 500; n++)
 			turn(seen.count + 1, 10);
 	}
 	turn_until_idle();
-	assert_true(descriptors() <= before);
+	assert_true(descriptor_count() <= before);
 	assert_int_equal(waitpid(-1, NULL, WNOHANG), -1);
 }
 
