@@ -44,6 +44,11 @@ script_finds_the_tool() {
 	alone HA_RSCTMP="$dir" "$prefix/$1" "${@:3}" <<< "$2" > /dev/null 2>&1
 	mv "$dir/tool" "$tool" && [ -e "$dir/called" ]
 }
+# The agent's validation looks for qdisk-tool and attrd_updater, but runs neither.
+health_agent_finds_the_tool() {
+	mkdir "$dir/bin" && ln -s /bin/false "$dir/bin/attrd_updater" &&
+		quiet alone PATH="$dir/bin:/usr/bin:/bin" "$prefix/lib/ocf/resource.d/qdisk/health" validate-all
+}
 uninstall_is_refused_while_the_daemon_runs() {
 	local pid refused=1
 	cp /bin/sleep "$prefix/sbin/qdiskd" || return 1
@@ -59,6 +64,14 @@ uninstall_removes_only_our_files() {
 	touch "$prefix/sbin/other" && quiet make_there uninstall && rm "$prefix/sbin/other" &&
 		none find "$prefix" ! -type d -o -name '*qdisk*'
 }
+# A package build stages the files. The installation in the prefix itself must remain as it is.
+destdir_is_respected() {
+	find "$prefix" -printf '%p %C@\n' > "$dir/before" && quiet make_there DESTDIR="$dir/stage" install install-pcs &&
+		none diff <(files_in "$prefix") <(files_in "$dir/stage$prefix") &&
+		quiet make_there DESTDIR="$dir/stage" uninstall && none files_in "$dir/stage" &&
+		none diff "$dir/before" <(find "$prefix" -printf '%p %C@\n')
+}
+files_in() { find "$1" ! -type d -printf '%P\n' | sort; }
 
 check install_writes_only_below_the_prefix installs_only_below_the_prefix
 check installed_files_are_readable_by_all none find "$prefix" ! -perm -444
@@ -72,6 +85,8 @@ check daemon_has_our_programs_in_the_path_of_heuristics \
 	grep -qF "$prefix/sbin:$prefix/share/qdisk/heuristics" "$prefix/sbin/qdiskd"
 check status_script_finds_the_tool script_finds_the_tool libexec/qdisk/qdisk-status status
 check report_script_finds_the_tool script_finds_the_tool libexec/qdisk/qdisk-report '' report "$dir/report.tar.gz"
+check health_agent_finds_the_tool health_agent_finds_the_tool
+check destdir_is_respected destdir_is_respected
 check uninstall_is_refused_while_the_daemon_runs uninstall_is_refused_while_the_daemon_runs
 check uninstall_removes_only_our_files uninstall_removes_only_our_files
 tap_done
