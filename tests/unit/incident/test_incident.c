@@ -357,6 +357,10 @@ CASE(title_has_the_time_of_the_fencing, power_cut_on_a_slow_disk, put(110, 1, "n
 CASE(title_has_the_time_of_the_failed_fencing, power_cut_on_a_slow_disk,
      put(110, 1, "fencing-failed", 2), assert_causes(1, "unknown"), is(title_ms, ms(110)))
 
+CASE(fence_test_is_not_advised_after_a_successful_retry, power_cut_on_a_slow_disk,
+     put(110, 1, "fencing-failed", 2), put(115, 1, "node-fenced", 2), assert_causes(1, "unknown"),
+     has(text, "failed to fence"), lacks(text, "test-fence"))
+
 CASE(title_has_the_time_of_the_failure, power_cut_on_a_slow_disk, assert_causes(1, "unknown"),
      is(title_ms, ms(100)))
 
