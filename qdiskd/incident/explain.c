@@ -127,15 +127,19 @@ static const struct timeline_event *first_fencing(const struct incident *i, uint
 	return NULL;
 }
 
-/* Return the nodes that the title names for a cause. A fault of the disk may have one cause per node. */
+/*
+ * Return the nodes that the title names for a cause. A fault of the disk, or of a heuristic's target,
+ * may have one cause per node.
+ */
 static qd_mask title_nodes(const struct incident *i, const struct causes *all,
 			   const struct cause *c)
 {
+	const bool shared = c->kind == CAUSE_DISK_ACCESS || c->kind == CAUSE_HEURISTIC;
 	qd_mask nodes = c->nodes;
 
 	if (c->kind == CAUSE_DISK_SLOW)
 		return incident_nodes(i, "disk-slow ");
-	for (uint32_t n = 0; c->kind == CAUSE_DISK_ACCESS && n < all->count; n++)
+	for (uint32_t n = 0; shared && n < all->count; n++)
 		nodes |= all->cause[n].kind == c->kind ? all->cause[n].nodes : 0;
 	return nodes;
 }
@@ -594,6 +598,18 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 	}
 }
 
+/* Return the cause to advise on. A node's lost link also explains the failure of its heuristic. */
+static const struct cause *cause_to_remedy(const struct causes *all)
+{
+	const struct cause *first = main_cause(all);
+
+	for (const struct cause *c = all->cause; c < all->cause + all->count; c++) {
+		if (first->kind == CAUSE_HEURISTIC && (c->unlinked & first->nodes))
+			return c;
+	}
+	return first;
+}
+
 void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	const struct cause *first;
@@ -611,7 +627,7 @@ void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	ADD("\nEffect:");
 	describe_effects(i, text);
 	ADD("\nAction:");
-	advise(i, first, text);
+	advise(i, cause_to_remedy(&all), text);
 	if (incident_nodes(i, "fencing-failed ") & ~fenced_nodes(i))
 		ADD(" Test the fence devices with `qdisk-tool test-fence`.");
 	ADD("\n");

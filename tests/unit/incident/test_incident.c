@@ -456,6 +456,26 @@ TEST(heuristic_is_named_if_it_lowered_the_rank, pair)
 	has(text, "The heuristic \"x\" failed on n2 at 22:15:00.");
 }
 
+CASE(title_names_all_nodes_on_which_a_heuristic_failed, pair, put(100, 1, "heuristic-down", 1),
+     put(101, 2, "heuristic-down", 2), assert_causes(3, "heuristic+heuristic"),
+     has(title, "A heuristic failed on n1 and n2"))
+
+/* With a long token timeout, a ping heuristic fails before corosync notices the lost link. */
+static void heuristic_fails_before_a_partition(uint8_t unlinked)
+{
+	put(90, 2, "heuristic-down", 2);
+	put(97, unlinked, "link-lost", unlinked);
+	membership(100, 1, 1, true);
+	membership(100.1, 2, 2, false);
+	put(105, 2, "self-fenced", 2)->reason = QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
+	assert_causes(1, "heuristic+partition");
+}
+
+CASE(lost_link_is_the_remedy_for_the_heuristic_of_that_node, pair,
+     heuristic_fails_before_a_partition(2), has(text, "Action: Check the cable"))
+CASE(lost_link_is_no_remedy_for_the_heuristic_of_another_node, pair,
+     heuristic_fails_before_a_partition(1), has(text, "Action: Run the heuristic on n2"))
+
 /* The command of one heuristic is "x", and that of the other is empty. */
 static void two_heuristics_fail_and_one_recovers(bool x_fails_first)
 {
