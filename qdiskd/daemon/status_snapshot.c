@@ -254,13 +254,11 @@ static void self_fill(struct status_node *row, const struct qd_state *state, uin
 	memcpy(row->version, state->own.block.ext.version, sizeof(row->version));
 }
 
-/* Return true if the peer's qdiskd is alive in state "none", as it is after stepping down. */
-static bool peer_is_waiting(const struct qd_peer *m)
+/* Return true if the peer's qdiskd was running in state "none" when it wrote its last block. */
+static bool peer_stepped_down(const struct qd_peer *m)
 {
 	/* A shutdown record has the same state, but lists no node as online. */
-	if (m->block.state != QD_STATE_NONE || !m->block.online || qd_peer_evicted(m))
-		return false;
-	return m->seen > 0 && m->missed <= 1;
+	return m->block.state == QD_STATE_NONE && m->block.online && !qd_peer_evicted(m);
 }
 
 static void peer_fill(struct status_node *row, const struct qd_state *state, uint64_t now_ms)
@@ -275,7 +273,8 @@ static void peer_fill(struct status_node *row, const struct qd_state *state, uin
 	row->finds_device_failing = m->up && (b->ext.flags & QD_EXT_DEVICE_FAILS);
 	row->guests = m->up && !qd_in_outage_mode(state) ? qd_ext_guests(b->ext.flags)
 							 : QD_GUESTS_UNKNOWN;
-	row->waiting = peer_is_waiting(m);
+	row->stepped_down = peer_stepped_down(m);
+	row->waiting = row->stepped_down && m->seen > 0 && m->missed <= 1;
 	row->missed = m->block_valid ? qd_peer_silent_intervals(state, row->id) : 0;
 	row->voting = (b->ext.flags & QD_EXT_VOTING) && !fenced;
 	row->evicted = qd_peer_evicted(m) || (fenced && b->incarnation);

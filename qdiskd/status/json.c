@@ -182,6 +182,8 @@ static void put_node(struct out *o, const struct status_snapshot *s, const struc
 		    { "score_max", n->score_max }, { "since_ms", now_ms - n->since_ms });
 	put_flag(o, "voting", n->voting);
 	put_flag(o, "evicted", n->evicted);
+	if (n->stepped_down)
+		put_flag(o, "stepped_down", true);
 	put_text_or_null(o, "daemon_version", n->version, SHORT_MAX_BYTES);
 	if (n->device_ms && !n->device[0])
 		put_number(o, "fence_devices_ms", n->device_ms);

@@ -57,7 +57,7 @@ static enum absence absence_of(const struct status_snapshot *s, const struct sta
 		return ABSENCE_FAILED;
 	if (n->up || n->waiting || qd_has(s->initializing, n->id))
 		return n->missed <= STATUS_MISSED_MAX ? ABSENCE_PARTITION : ABSENCE_UNCLEAR;
-	return n->state == QD_STATE_NONE ? ABSENCE_STOPPED : ABSENCE_FAILED;
+	return n->state == QD_STATE_NONE && !n->stepped_down ? ABSENCE_STOPPED : ABSENCE_FAILED;
 }
 
 static struct remedy remedy_for_absence(enum absence absence, const char *name)

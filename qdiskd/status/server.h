@@ -78,10 +78,11 @@ struct status_node {
 	char name[QD_NODE_NAME_LEN];
 	char version[QD_VERSION_LEN]; /* of its qdiskd; "" if not reported */
 	enum qd_node_state state;
-	bool up, voting, evicted;  /* `voting` means that its voting mark is set */
-	bool waiting;		   /* a peer that writes heartbeats in state "none" */
-	uint32_t missed;	   /* consecutive missed heartbeats */
-	uint32_t votes;		   /* the node's own votes in corosync */
+	bool up, voting, evicted; /* `voting` means that its voting mark is set */
+	bool stepped_down; /* a peer whose last block has the state "none" without a shutdown */
+	bool waiting;	   /* such a peer that still writes heartbeats */
+	uint32_t missed;   /* consecutive missed heartbeats */
+	uint32_t votes;	   /* the node's own votes in corosync */
 	uint32_t score, score_max; /* as recorded in its status block */
 	uint64_t since_ms;	   /* when `state` or `up` last changed */
 	struct status_fencing fencing;

@@ -103,7 +103,7 @@ static const char *state_text(json_object *r, json_object *node)
 	if (strcmp(disk, "DOWN") == 0) {
 		if (reply_has(reply_get(r, "initializing"), reply_number(node, "id")))
 			return state;
-		return none ? "stopped" : "timed-out";
+		return none && !reply_bool(node, "stepped_down") ? "stopped" : "timed-out";
 	}
 
 	/* A disk failure starts a new incarnation, which cannot initialize without the disk. */

@@ -166,11 +166,11 @@ TEST(peer_that_has_stepped_down_is_told_from_one_that_has_stopped, setup)
 	is(row->waiting, true);
 	n2->missed = 2;
 	take();
-	is(row->waiting, false);
+	is(row->waiting, false), is(row->stepped_down, true);
 	n2->missed = 0;
 	n2->block.online = 0;
 	take();
-	is(row->waiting, false);
+	is(row->waiting, false), is(row->stepped_down, false);
 }
 
 TEST(fencing_ends_the_vote_of_one_incarnation, setup)

@@ -165,6 +165,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		s->node[i].guests = QD_GUESTS_UNMANAGED;
 		s->node[i].fencing.state = STATUS_FENCING_RUNS;
 		s->node[i].waiting = false;
+		s->node[i].stepped_down = true;
 		s->node[i].timer.kind = STATUS_TIMER_SELF_FENCE;
 		s->node[i].fencing.has_device = true;
 		LONGEST(s->node[i].name);

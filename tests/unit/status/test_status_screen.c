@@ -332,6 +332,16 @@ TEST(only_a_stopped_node_is_to_be_started, partition)
 	assert_shows("> run 'systemctl start corosync qdiskd' on n2\n");
 }
 
+/* A node that resets itself because of its score has stepped down first. */
+TEST(node_that_falls_silent_after_stepping_down_has_not_stopped, partition)
+{
+	snapshot.node[1].up = false;
+	snapshot.node[1].state = QD_STATE_NONE;
+	snapshot.node[1].stepped_down = true;
+	assert_shows("n2    timed-out");
+	assert_does_not_show("systemctl start");
+}
+
 TEST(corosync_is_not_to_be_restarted_with_an_invalid_configuration, partition)
 {
 	quorum_lost();
