@@ -4,7 +4,8 @@
 # CFLAGS, CPPFLAGS, LDFLAGS, DESTDIR and prefix may be set by the user.
 VERSION := $(shell cat qdiskd/VERSION)
 
-prefix        ?= /usr
+# Many projects spell the variable PREFIX. Ignoring that spelling would install into /usr.
+prefix        ?= $(if $(filter command line,$(origin PREFIX)),$(PREFIX),/usr)
 sbindir       ?= $(prefix)/sbin
 libdir        ?= $(prefix)/lib
 includedir    ?= $(prefix)/include

@@ -71,6 +71,9 @@ destdir_is_respected() {
 		quiet make_there DESTDIR="$dir/stage" uninstall && none files_in "$dir/stage" &&
 		none diff "$dir/before" <(find "$prefix" -printf '%p %C@\n')
 }
+prefix_may_be_uppercase() {
+	none diff <(alone make -n uninstall prefix="$prefix" 2>&1) <(alone make -n uninstall PREFIX="$prefix" 2>&1)
+}
 files_in() { find "$1" ! -type d -printf '%P\n' | sort; }
 
 check install_writes_only_below_the_prefix installs_only_below_the_prefix
@@ -87,6 +90,7 @@ check status_script_finds_the_tool script_finds_the_tool libexec/qdisk/qdisk-sta
 check report_script_finds_the_tool script_finds_the_tool libexec/qdisk/qdisk-report '' report "$dir/report.tar.gz"
 check health_agent_finds_the_tool health_agent_finds_the_tool
 check destdir_is_respected destdir_is_respected
+check prefix_may_be_uppercase prefix_may_be_uppercase
 check uninstall_is_refused_while_the_daemon_runs uninstall_is_refused_while_the_daemon_runs
 check uninstall_removes_only_our_files uninstall_removes_only_our_files
 tap_done
