@@ -29,6 +29,7 @@ struct survey {
 	bool needs_quorum; /* it is not stopped, and cib_fencing_needs_quorum() may be true */
 	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
 	bool device_delayed;	/* a fence device in the CIB file has a delay */
+	bool priority_delayed;	/* the CIB file has a priority-fencing-delay */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other

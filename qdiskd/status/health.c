@@ -585,13 +585,23 @@ static void path_text(const struct status_snapshot *s, const struct outcome *o, 
 	}
 }
 
+/* Return what may prolong an interruption beyond the configured timeouts, or NULL. */
+static const char *delay_reason(const struct status_snapshot *s, uint64_t now_ms)
+{
+	if (disk_is_slow(s) || io_hangs(s, now_ms))
+		return "the disk is slow";
+	if (election_runs(s))
+		return "there is no master yet";
+	if (s->pacemaker.device_delayed || s->pacemaker.priority_delayed)
+		return "Pacemaker has a fence delay";
+	return NULL;
+}
+
 /* Append the length of an interruption, or only its minimum if the timings do not bound it. */
 static void add_interruption(char *text, size_t size, const struct status_snapshot *s,
 			     uint64_t now_ms, uint64_t seconds)
 {
-	const char *delayed_by = disk_is_slow(s) || io_hangs(s, now_ms) ? "the disk is slow"
-				 : election_runs(s)			? "there is no master yet"
-									: NULL;
+	const char *delayed_by = delay_reason(s, now_ms);
 
 	qd_text_add(text, size, "; services down %s %llu s", delayed_by ? "at least" : "about",
 		    (unsigned long long)seconds);

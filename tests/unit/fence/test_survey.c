@@ -107,6 +107,16 @@ TEST(action_off_is_read_under_the_names_of_pacemaker_2_and_3, setup)
 	assert_true(survey.action_off);
 }
 
+TEST(survey_tells_the_two_kinds_of_fence_delay_apart, setup)
+{
+	cib_write(NVPAIR("priority-fencing-delay", "15s"), "");
+	take(0, "", "");
+	is(survey.priority_delayed, true), is(survey.device_delayed, false);
+	cib_write("", DEVICE("a", "fence_test", NVPAIR("pcmk_delay_base", "5s")));
+	take(0, "", "");
+	is(survey.priority_delayed, false), is(survey.device_delayed, true);
+}
+
 TEST(survey_notices_missing_devices_and_failed_monitors, setup)
 {
 	uint32_t before;

@@ -461,6 +461,12 @@ CASE(disk_on_the_interface_of_corosync_fails_with_the_network, pair_on_one_inter
      has(reply, "n1 or n2 " PAUSE "; services down about 15 s; the quorum disk uses eth0 too\""),
      snapshot.outage.possible = false, expect(SURVIVES, ALL),
      has(reply, "except that of the switch"), has(reply, "so BOTH LOSE QUORUM if the switch fails"))
+CASE(delay_of_a_device_makes_the_interruption_a_minimum, pair_serves_on_n1,
+     snapshot.pacemaker.device_delayed = true, expect(SURVIVES, ALL),
+     has(reply, "down at least 7 s (Pacemaker has a fence delay)"))
+CASE(priority_delay_makes_the_interruption_a_minimum, pair_serves_on_n1,
+     snapshot.pacemaker.priority_delayed = true, expect(SURVIVES, ALL),
+     has(reply, "down at least 7 s (Pacemaker has a fence delay)"))
 CASE(fence_delay_endangers_only_a_race, pair_serves_on_n1, snapshot.pacemaker.device_delayed = true,
      expect(SURVIVES, ALL), disk_fails_for_all(), expect(FAILS, "master node disk "),
      has(reply, "may get both nodes fenced"), has(reply, "remove the delay"))
