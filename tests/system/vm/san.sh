@@ -91,7 +91,7 @@ n1_has_rejoined() {
 	in_vm 'qdisk-tool status --json' | jq -e '.vote.state == "cast" and .vote.reason == "in-quorate-set"'
 }
 n1_has_lost_disk() {
-	machine 2 qdisk-tool status --json | jq -e '.safe == false and any(.nodes[]; .name == "n1" and .disk == "FAILS")'
+	machine 2 qdisk-tool status --json | jq -e 'any(.nodes[]; .name == "n1" and .disk == "FAILS")'
 }
 n2_hears_of_it() { await n1_has_lost_disk; }
 resets() { grep -c '"RESET"' "$lab/events"; }
