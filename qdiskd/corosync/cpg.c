@@ -45,7 +45,7 @@ struct values_message {
 
 /*
  * Handle another daemon's echo, and check that it uses the same quorum disk as this node. Every
- * daemon sends an echo in every membership.
+ * daemon sends an echo in every membership, and whenever a daemon joins the group.
  */
 static void peer_echo_received(struct cs *cs, uint32_t node_id, struct cs_disk *peer_disk)
 {
@@ -136,13 +136,17 @@ static void on_members(cpg_handle_t handle, const struct cpg_name *group,
 	void *context = NULL;
 	struct cs *cs;
 
-	(void)group, (void)members, (void)peer_count, (void)joined, (void)joined_count;
+	(void)group, (void)members, (void)peer_count;
 	if (cpg_context_get(handle, &context) != CS_OK || !context)
 		return;
 	cs = context;
 	(void)pthread_mutex_lock(&cs->lock);
 	memset(cs->reported, 0, sizeof(cs->reported));
 	(void)pthread_mutex_unlock(&cs->lock);
+
+	/* A daemon that starts within a membership has missed this daemon's earlier echoes. */
+	for (size_t i = 0; i < joined_count; i++)
+		cs->echo.want |= joined[i].nodeid != cs->local_config.node_id;
 	for (size_t i = 0; i < left_count; i++) {
 		liveness_msg_gone(&cs->liveness_msg, left[i].nodeid);
 		cs->now.daemons_since_join &= ~qd_bit(left[i].nodeid);

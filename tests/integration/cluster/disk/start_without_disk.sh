@@ -176,6 +176,26 @@ pair_starts_while_disk_fails_and_refuses_other_disks() {
 }
 label_from() { dd if="$1" of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none; }
 
+# No new membership forms when this daemon starts, and its peer sends no liveness message to an evicted
+# node. The daemon must still learn that its peer is running, or it would take its fault for an outage.
+late_daemon_without_disk_knows_that_its_peer_runs() {
+	local outages
+	node_power_cut 2
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is 1 '.nodes[1].evicted' true
+	lun_path 2 err rw
+	autostart off 2
+	node_boot 2
+	corosync_start 2
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 1,2
+	await 30 status_is 1 '.vote.state' cast
+	nap 2 # until the echoes of the new membership have been delivered
+	outages=$(log_count 2 "entering outage mode")
+	qdiskd_start 2
+	await 90 status_is 1 'any(.problems[]; .remedy | contains("to see its disk error"))' true
+	nap 2 # several cycles, in each of which the daemon could enter outage mode
+	refute log_grown 2 "entering outage mode" "$outages"
+}
+
 cluster_start 2 label=rig
 scenario first_start_without_disk_exits_with_the_reason
 scenario later_starts_retry_in_one_process_and_log_once
@@ -194,6 +214,7 @@ if [ -c /dev/fuse ]; then
 	scenario pair_starts_with_disk
 	scenario pair_starts_while_disk_hangs
 	scenario pair_starts_while_disk_fails_and_refuses_other_disks
+	scenario late_daemon_without_disk_knows_that_its_peer_runs
 else
 	skip pair_without_disk "no /dev/fuse"
 fi
