@@ -76,6 +76,8 @@ initiator_name_set() { echo "InitiatorName=$IQN:$(uname -n)" > /etc/iscsi/initia
 iscsi_login() {
 	initiator_name_set
 	iscsiadm -m node -T "$IQN:$1" -p "10.77.$2.9:3260,1" -o new
+	# If iscsid is slow to start, the new record does not get the defaults of iscsid.conf.
+	iscsiadm -m node -T "$IQN:$1" -p "10.77.$2.9" -o update -n node.startup -v automatic
 	iscsiadm -m node -T "$IQN:$1" -p "10.77.$2.9" --login
 	until [ -b "/dev/disk/by-path/ip-10.77.$2.9:3260-iscsi-$IQN:$1-lun-0" ]; do sleep 1; done
 }
