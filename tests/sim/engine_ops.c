@@ -141,6 +141,7 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	struct sim_node *n = node_of(ctx);
 	struct sim_world *w = n->world;
 	struct sim_fencing *f = &n->fencing[node_id];
+	const struct sim_node *victim = sim_by_id(w, node_id);
 	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
 	bool works =
 		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
@@ -158,6 +159,7 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	f->in_progress = true;
 	f->ends = w->now + takes + 1; /* this cancels an operation that is still in progress */
 	f->incarnation = incarnation;
+	f->victim_power_gen = victim ? victim->power_gen : 0;
 	f->result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
 		    : works || false_success	     ? QD_FENCE_SUCCESS
 						     : QD_FENCE_FAILED;

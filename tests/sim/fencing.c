@@ -15,6 +15,10 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 		if (v->id != victim || v->is_cman || v->spare || w->setup.spares ||
 		    w->check.excused >> i & 1)
 			continue;
+
+		/* Without the disk, neither node knows an incarnation, so 0 would match any boot. */
+		if (!incarnation && v->power_gen != n->fencing[victim].victim_power_gen)
+			continue;
 		if (v->on && v->daemon_power_gen == v->power_gen &&
 		    (v->d.engine.state.self.incarnation == incarnation ||
 		     (!v->d.engine.state.self.has_heartbeat &&
