@@ -6,7 +6,10 @@
  * CPG messages share a queue with those of votequorum: they are delivered to every member, in the
  * order of sending, while the token circulates. Corosync rejects a message during the sync phase or
  * if too many are in flight. A message sent while the token is lost is delivered in the next
- * membership. */
+ * membership.
+ *
+ * The model omits the echo with which a daemon answers another one's join. A simulated daemon may
+ * therefore learn of its peers later than a real one. */
 #include "sim.h"
 
 #define IN_FLIGHT_MAX (SIM_INFOS / 2) /* beyond this, the sender must try again */
