@@ -136,6 +136,9 @@ uml_install() {
 # Prepare the Debian image. Unlike a container, a virtual machine needs udev and kernel modules.
 debian_make() {
 	make -s install DESTDIR="$debian"
+	# User-mode Linux 6.12 panics if a process is killed while it forks. On a busy host, that would
+	# happen whenever this script reaches its time limit.
+	sed -i 's/ timeout 5 / timeout 60 /' "$debian/usr/libexec/qdisk/qdisk-check-paths"
 	install "$build/tests/vm/writer" "$debian/usr/sbin/"
 	install -D tests/system/vm/ocf_writer "$debian/usr/lib/ocf/resource.d/test/writer"
 	rm -f "$debian"/etc/systemd/system/systemd-{udevd,sysctl,modules-load}.service

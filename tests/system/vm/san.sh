@@ -165,7 +165,8 @@ ends_by_itself() {	# COMMAND...
 	"$@" && await tells 'Starting qdiskd' && [ "$(cuts)" = "$before" ]
 }
 cuts() { grep -c . "$M"/n2/upper/root/power.log 2> /dev/null; }
-reboots_cleanly() { in_vm 'systemctl --no-block reboot' && await tells 'reboot: Restarting'; }
+# The shutdown may end the shell before it has sent its exit status.
+reboots_cleanly() { in_vm 'systemctl --no-block reboot'; await tells 'reboot: Restarting'; }
 is_fenced() { [ "$(resets)" -gt "$1" ]; }
 
 # The watchdog must be disarmed when the old daemon ends.
