@@ -185,6 +185,17 @@ lost_path() {
 	sed -i 's/ 0 0 1 E 0 1 2 8:32 . 1 0 1//' "$tmp/sbin/dmsetup"
 	finds 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths"
 }
+# The stand-in for timeout(1) spares the test the wait, and affects no other program.
+path_check_runs_out_of_time() {
+	local rc
+	# shellcheck disable=SC2016	# the script expands it
+	printf '#!/bin/sh\ncase $2 in *qdisk-check-paths) exit 124 ;; esac\nexec %s "$@"\n' "$(command -v timeout)" > "$tmp/sbin/timeout"
+	chmod 755 "$tmp/sbin/timeout"
+	map_finds 0 off F 0 no-watchdog paths-unknown
+	rc=$?
+	rm "$tmp/sbin/timeout"
+	return $rc
+}
 # as_nvme_partition COMMAND...: run the command while sysfs describes the quorum disk as a partition
 # of an NVMe namespace with two live paths. A third controller leads to another namespace only.
 as_nvme_partition() {
@@ -496,6 +507,7 @@ check check_fails_for_partition_table_over_label partitioned
 check check_reports_storage_service_that_stops_before_qdiskd stopped_before_us
 check check_detects_multipath_queueing_from_kernel_table as_a_map queueing
 check check_reports_failed_path as_a_map lost_path
+check path_check_that_runs_out_of_time_is_reported as_a_map path_check_runs_out_of_time
 check check_reports_reconnecting_nvme_path as_nvme_partition nvme_reconnecting
 check check_reports_removed_nvme_path as_nvme_partition nvme_removed
 check check_reports_persistent_loss_but_not_standby_nvme_path as_nvme_partition nvme_ana_states
