@@ -122,7 +122,7 @@ static const struct row rows[] = {
 static int parse_row(const struct row *r, const char *value)
 {
 	bool heuristic = strcmp(r->element, "heuristic") == 0;
-	char attribute[600] = "", inside[1200];
+	char attribute[600] = "", inside[1300];
 
 	if (value)
 		(void)snprintf(attribute, sizeof(attribute), "%s=\"%s\"", r->name, value);
