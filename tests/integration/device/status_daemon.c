@@ -67,6 +67,7 @@ static void add_failures(struct status_snapshot *s)
 {
 	s->failing = (struct status_failing){ .error = EIO, .since_ms = NOW_MS - 1000 };
 	s->node[1].fencing = (struct status_fencing){ .state = STATUS_FENCING_WAITS, .tries = 1 };
+	s->node[1].stepped_down = true;
 	(void)snprintf(s->node[1].device, sizeof(s->node[1].device), "no answer");
 }
 
