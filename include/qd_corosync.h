@@ -4,8 +4,9 @@
  * passes a snapshot of it to every step of the protocol.
  *
  * The daemons send three kinds of message over CPG:
- *   - an echo proves to its sender that a vote has been or can be delivered, and names the
- *     sender's quorum disk (qdiskd/corosync/echo.h);
+ *   - an echo proves to its sender that a vote has been or can be delivered (qdiskd/corosync/echo.h).
+ *     It also tells the other daemons that the sender is running, and which quorum disk it uses. Each
+ *     daemon therefore sends one in every membership, and whenever another daemon starts;
  *   - a liveness message is sent only while heartbeats are failing or missing, and distinguishes a
  *     node without the disk from a dead one (include/qd_liveness.h);
  *   - a test message is sent periodically, so that a network failure is noticed before corosync

@@ -177,7 +177,7 @@ pair_starts_while_disk_fails_and_refuses_other_disks() {
 label_from() { dd if="$1" of="$RIG_LUN" bs=4096 count=1 conv=notrunc,fsync status=none; }
 
 # No new membership forms when this daemon starts, and its peer sends no liveness message to an evicted
-# node. The daemon must still learn that its peer is running, or it would take its fault for an outage.
+# node. The daemon must still learn that its peer is running, or it would conclude that no node has the disk.
 late_daemon_without_disk_knows_that_its_peer_runs() {
 	local outages
 	node_power_cut 2
