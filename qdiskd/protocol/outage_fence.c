@@ -6,9 +6,6 @@
 /* The pause between two probes of the peer's fence device. */
 #define PROBE_PERIOD_MS 5000u
 
-/* A device may be able to fence although it answers no probe, so it is tried after this time. */
-#define PROBE_LIMIT_MS 60000u
-
 /* Return the peer that this node must race to fence because it has lost the disk, or 0. */
 static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
 {
@@ -54,7 +51,7 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 		race->first_probe_id = s->outage.probe_id + 1;
 	}
 	waited_ms = in->now_ms - race->since_ms;
-	if (in->probe.device_answered_id >= race->first_probe_id || waited_ms >= PROBE_LIMIT_MS) {
+	if (in->probe.device_answered_id >= race->first_probe_id) {
 		race->fence_ms = in->now_ms + race_delay_ms(s, id);
 		if (waited_ms > s->params.token_ms / 2)
 			race->fence_ms += s->params.token_ms + s->params.consensus_ms;

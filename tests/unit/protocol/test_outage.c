@@ -4,8 +4,8 @@
  * qdisk-protocol(7), "Outage mode". */
 #include "protocol_scene.h"
 
-enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any wait but PROBE_LIMIT */
-enum { FENCE_DELAY = 5000, PROBE_PERIOD = 5000, PROBE_LIMIT = 60000 };
+enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any wait */
+enum { FENCE_DELAY = 5000, PROBE_PERIOD = 5000, FOREVER = 600000 };
 
 #define self()	    (m.s.params.node_id)
 #define others()    (m.s.params.nodes & ~qd_bit(self()))
@@ -136,7 +136,7 @@ static uint64_t time_until_fencing_ms(bool answers)
 {
 	const uint64_t start_ms = m.tick_ms;
 
-	for (m.fences = 0; !m.fences && m.tick_ms < start_ms + 2 * PROBE_LIMIT;) {
+	for (m.fences = 0; !m.fences && m.tick_ms < start_ms + FOREVER;) {
 		if (answers)
 			m.in.probe.device_answered_id = probes();
 		ticks_without_disk(1);
@@ -353,8 +353,8 @@ CASE(silent_device_is_probed_periodically, race, ticks_without_disk(3 * PROBE_PE
      is(probes(), 3), is(m.fences, 0))
 CASE(late_answer_gives_corosync_the_time_to_merge, race, ticks_without_disk(TOKEN / INTERVAL),
      fences_after(true, TOKEN / 2 + TOKEN + CONSENSUS))
-CASE(silent_device_is_tried_in_the_end, race,
-     fences_after(false, PROBE_LIMIT + TOKEN / 2 + TOKEN + CONSENSUS))
+CASE(silent_device_gets_no_request, race,
+     is(time_until_fencing_ms(/* answers */ false), UINT64_MAX))
 
 /* The device has answered, and the peer returns just before it would be fenced. */
 static void race_is_called_off(void)
@@ -455,8 +455,7 @@ static void outdated_in_race(void)
 	reset_record();
 }
 
-CASE(outdated_node_does_not_race, outdated_in_race,
-     ticks_without_disk(LONG + PROBE_LIMIT / INTERVAL), is(m.fences, 0))
+CASE(outdated_node_does_not_race, outdated_in_race, never_fences())
 CASE(outdated_node_does_not_vote_in_outage_mode, outdated_in_race, ticks_without_disk(1),
      m.s.guard.outage.stopped = m.s.guard.outage.released = others(), ticks_without_disk(LONG),
      is(m.votes[1], 0), event(QD_INPUT_ACCEPT_OUTDATED, 50), ticks_without_disk(1), is(m.cast, 1))
