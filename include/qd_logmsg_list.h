@@ -179,7 +179,9 @@ LOGMSG(FENCE_UNARMED, ERR, "fencing-failed",
 LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
        "node %N is still writing heartbeats although it was reported as fenced; fencing it "
        "again. Check its fence device")
-LOGMSG(FENCE_DROPPED, NOTICE, NULL, "fencing of node %N is canceled because the node has returned")
+LOGMSG(FENCE_DROPPED, NOTICE, NULL,
+       "node %N has returned, so qdiskd stops trying to fence it; a request that has already "
+       "been sent may still take effect")
 LOGMSG(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
 LOGMSG(HANDED_OVER, INFO, NULL, "handed over the master role to node %N")
 LOGMSG(STOPPED, INFO, NULL, "stopped")

@@ -72,7 +72,8 @@ static void job_finish(struct fence_job *job, enum fence_outcome outcome)
 {
 	if (job->dropped && outcome == FENCE_FAILED)
 		job_log(job, FENCE_MSG_END,
-			"fence %s canceled: the node has returned, has already been fenced, or is left to the master",
+			"fence %s abandoned: the node has returned, has already been fenced, or is left to the master; "
+			"a request that has already been sent may still take effect",
 			job->name);
 	else
 		job_log(job, FENCE_MSG_END, "fence %s %s", job->name, fence_outcome_text(outcome));

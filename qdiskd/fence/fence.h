@@ -159,7 +159,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
  *
  * The running agent completes, and devices that were turned off are turned on again. Nothing else
  * is started, but Pacemaker cannot cancel a request that it has received. The result is reported as
- * usual, but a failure is logged as "canceled". Does nothing if there is no operation.
+ * usual, but a failure is logged as "abandoned". Does nothing if there is no operation.
  */
 void fence_drop(struct fence *f, uint32_t node_id);
 

@@ -176,7 +176,8 @@ CASE(dropped_operation_starts_no_further_method, agents_setup,
      drop_during_operation("do=wait then=fail|b=1", QD_FENCE_FAILED), lacks(calls(), "b=1"))
 CASE(dropped_operation_is_not_logged_as_a_failure, agents_setup,
      drop_during_operation("do=wait then=fail|b=1", QD_FENCE_FAILED),
-     has(notes, "fence n2 canceled"), lacks(notes, "fence n2 failed"))
+     has(notes, "fence n2 abandoned"), has(notes, "may still take effect"),
+     lacks(notes, "fence n2 failed"))
 CASE(dropped_operation_lets_a_reboot_complete, agents_setup,
      drop_during_operation("do=wait", QD_FENCE_SUCCESS), is(access(in_dir("completed"), F_OK), 0))
 CASE(dropped_operation_turns_on_what_it_has_turned_off, agents_setup,
