@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # fencer.inc: helpers for clusters whose fence devices are all in Pacemaker's CIB. There is no
 # cluster.conf, and the timings are the defaults. See lib/rig/fence_switch for the devices' faults.
+# A device cuts the power two seconds after it has accepted the command.
 
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
@@ -18,7 +19,7 @@ SWITCH_ADDRESS=$RIG_NET.110
 # corosync.conf, and install fence_switch. No daemon is started.
 fencer_rig_start() {
 	local n
-	cluster_start "$1" token=3000 default_times=1 votes=$(($1 - 1)) fence=none transport=udpu "${@:3}"
+	cluster_start "$1" token=3000 lag=2 default_times=1 votes=$(($1 - 1)) fence=none transport=udpu "${@:3}"
 	qdiskd_without_cluster_conf
 	corosync_conf_only "label: rig;$2"
 	in_switch ip link set br0 address 02:51:44:00:02:00 # otherwise it follows the ports

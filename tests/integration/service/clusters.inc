@@ -13,7 +13,8 @@
 # network cable, so a network fault affects fencing. All timings are the defaults. n1 is the master
 # of the quorum disk. A node that has been reset boots, but rejoins the cluster only if the fault
 # arranges that. Corosync uses $TRANSPORT, which is knet or udpu. With LUN=faulty, a test can break
-# each node's path to the quorum disk.
+# each node's path to the quorum disk. A BMC cuts the power two seconds after it has accepted the
+# command, even if the requester has died meanwhile.
 
 WEB_ADDRESS=$RIG_NET.100
 
@@ -48,7 +49,7 @@ program_wrap() {
 # nodes_boot COUNT: boot nodes that have our programs installed, with a blank LUN and their BMCs.
 nodes_boot() {
 	local n
-	rig_start "$1" token=3000 transport="$TRANSPORT" lun="${LUN:-plain}" model=none expected=none \
+	rig_start "$1" token=3000 lag=2 transport="$TRANSPORT" lun="${LUN:-plain}" model=none expected=none \
 		quorum_extra="two_node: $(($1 == 2))"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's

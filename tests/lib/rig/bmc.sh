@@ -21,7 +21,7 @@ chassis() {
 		case "$1 ${2:-}" in
 		"get power") echo "power:$(($(request status "$n" | grep -cvx off)))" ;;
 		"set power")
-			[ "$(request "$([ "$3" = 0 ] && echo off || echo on)" "$n")" = ok ] || exit 1
+			if [ "$3" = 0 ]; then power_off_begin "$n"; else [ "$(request on "$n")" = ok ]; fi || exit 1
 			shift ;;
 		"set "*) shift ;;
 		esac
@@ -29,6 +29,13 @@ chassis() {
 	done
 }
 request() { printf '%s n%s\n' "$1" "$2" | timeout 20 socat -t 20 - "UNIX-CONNECT:$RIG_ST/power.sock"; }
+
+# power_off_begin NODE: like a real BMC, accept the command at once, and keep answering queries while
+# the power is still on. Fails if the power controller is broken.
+power_off_begin() {
+	[ ! -e "$RIG_ST/power-broken" ] || return 1
+	request off "$1" < /dev/null > /dev/null 2>&1 &
+}
 
 # bmc_configure DIR NODE ADDRESS COMMAND: write the files that ipmi_sim needs to the directory.
 # COMMAND is the chassis control program.

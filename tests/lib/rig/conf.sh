@@ -25,13 +25,14 @@
 # v, y           quorum.device.timeout and quorum.device.sync_timeout in ms
 # quorum_extra   an additional line for the quorum section
 # fence          agent: every node has a fence method; none: no node has one
+# lag            seconds that the power controller needs to cut the power; only for rig_start
 # quorumd        additional attributes of <quorumd>
 # heuristics     elements inside <quorumd>
 # shellcheck disable=SC2034	# used by the files that source this one
 conf_defaults() {
 	local pair
 	CONF_token=1500 CONF_consensus='' CONF_interval='' CONF_default_times="" CONF_votes=2 CONF_votes_unset="" CONF_sector=512 CONF_transport=knet
-	CONF_tko=8 CONF_tko_up=2 CONF_upgrade_wait=2 CONF_master_wait=3
+	CONF_tko=8 CONF_tko_up=2 CONF_upgrade_wait=2 CONF_master_wait=3 CONF_lag=0
 	CONF_expected='' CONF_model=qdisk CONF_v='' CONF_y='' CONF_quorum_extra='' CONF_provider=corosync_votequorum
 	CONF_fence=agent CONF_quorumd='' CONF_heuristics='' CONF_label=rig CONF_lun=plain CONF_name=n CONF_data=''
 	conf_set "$@"
@@ -43,7 +44,7 @@ conf_set() {
 	for pair; do
 		case ${pair%%=*} in
 		token | consensus | interval | default_times | votes | votes_unset | sector | transport | tko | tko_up | upgrade_wait | master_wait) ;;
-		expected | model | v | y | quorum_extra | provider | fence | quorumd | heuristics | label | lun | name | data) ;;
+		expected | model | v | y | quorum_extra | provider | fence | lag | quorumd | heuristics | label | lun | name | data) ;;
 		*) echo "Bail out! unknown setting $pair"; exit 99 ;;
 		esac
 		printf -v "CONF_${pair%%=*}" '%s' "${pair#*=}"

@@ -1,15 +1,20 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# power.sh: the rig's power controller, which runs outside the nodes.
+# power.sh LAG: the rig's power controller, which runs outside the nodes.
 #
 # socat starts this script for each connection. It reads one request, "ACTION NODE", from stdin.
 # When the action is complete, it prints one reply: ok, error, on, off or the list of nodes. Each
 # request is logged in $RIG_ST/fence.log with its time, action, node and reply.
 #
-# Two files in $RIG_ST inject faults. If power-slow contains a number, "off" and "reboot" take that
-# many seconds longer. While power-broken exists, every request fails, as with an unreachable BMC.
+# The controller cuts the power LAG seconds after it has accepted "off" or "reboot", even if the
+# requester has died meanwhile. Two nodes can therefore fence each other, as with real devices.
+#
+# Two files in $RIG_ST inject faults. If power-slow contains a number, that number replaces LAG.
+# While power-broken exists, every request fails, as with an unreachable BMC.
 set -u
 read -r -t 10 action node || exit 1
+lag_s=$1
+[ ! -s "$RIG_ST/power-slow" ] || read -r lag_s < "$RIG_ST/power-slow"
 n=${node#n}
 D=$RIG_ST/n$n
 
@@ -57,10 +62,9 @@ answer() {
 	esac
 	if [ -z "$n" ] || [ ! -d "$D" ]; then echo error; return; fi
 	case $action in
-	off | reboot) echo "$("$RIG_BIN/mono") $node $action asked" >> "$RIG_ST/events" ;;
-	esac
-	case $action in
-	off | reboot) [ ! -s "$RIG_ST/power-slow" ] || nap "$(cat "$RIG_ST/power-slow")" ;;
+	off | reboot)
+		echo "$("$RIG_BIN/mono") $node $action asked" >> "$RIG_ST/events"
+		nap "$lag_s" ;;
 	esac
 	case $action in
 	status) if alive; then echo on; else echo off; fi ;;

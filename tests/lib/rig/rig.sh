@@ -273,7 +273,7 @@ rig_heal() { rig_split "$(seq -s ' ' "$RIG_N")"; }
 
 # Start the power controller with its socket.
 power_start() {
-	rig_spawn socat -t 30 "UNIX-LISTEN:$RIG_ST/power.sock,fork" "EXEC:$RIG_DIR/power.sh"
+	rig_spawn socat -t 30 "UNIX-LISTEN:$RIG_ST/power.sock,fork" "EXEC:$RIG_DIR/power.sh $CONF_lag"
 	await 15 test -S "$RIG_ST/power.sock"
 }
 

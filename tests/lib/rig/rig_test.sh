@@ -158,6 +158,14 @@ real_split_brain_is_found() {
 	"$RIG_BIN/split_brain_check" -n 1,2 "$RIG_ST"/n[12]/samples | grep -q "^no-split-brain violated: n1 {1} and n2 {2}"
 }
 
+accepted_request_outlives_its_requester() {
+	agent 1 off n2 &
+	await 30 grep -q 'n2 off asked' "$RIG_ST/events"
+	node_power_cut 1
+	node_on 2
+	await 30 node_died 2 "$since" power
+}
+
 rig_start 3 model=none expected=3
 scenario rig_starts_three_nodes_that_form_a_membership
 scenario node_sees_no_block_device_but_the_lun
@@ -171,6 +179,8 @@ scenario reboot_syscall_restarts_its_node_only
 scenario reboot_helper_refuses_to_run_outside_a_node
 scenario fence_agent_speaks_the_protocol
 scenario rig_stopped_leaves_nothing_behind
-rig_start 2 model=none expected=2 quorum_extra="two_node: 1"
+rig_start 2 lag=2 model=none expected=2 quorum_extra="two_node: 1"
 check real_split_brain_is_found real_split_brain_is_found
+SCENARIO_CHECKED_UNTIL=$(corosync_stop 1 2 && rig_now)
+scenario accepted_request_outlives_its_requester
 tap_done

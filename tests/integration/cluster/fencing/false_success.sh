@@ -197,7 +197,7 @@ scenario_reset() {
 	cluster_restore
 }
 
-cluster_start 2 transport=udpu quorumd='allow_kill="0" master_wins="0"'
+cluster_start 2 lag=2 transport=udpu quorumd='allow_kill="0" master_wins="0"'
 agents_install
 configure keys
 scenario unfencing_is_retried_and_shown_and_pacemaker_waits_for_it

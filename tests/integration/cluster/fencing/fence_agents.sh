@@ -116,11 +116,9 @@ unresponsive_fence_device_is_reported_on_every_node() {
 
 # Only qdiskd is stalled while the node keeps running, so only the fence agent can stop the node.
 agent_of_debian_cuts_the_power_over_ipmi() {
-	echo 1 > "$RIG_ST/power-slow" # leaves time to query the status
 	qdiskd_freeze 2
 	await $((3 * (RIG_MASTER_S + 10))) status_is 1 '.fencing[] | "\(.node) \(.by) \(.method) \(.device) \(.tries)"' "2 fence_ipmilan 0 0 1"
 	await 60 node_died 2 "$since" power
-	rm "$RIG_ST/power-slow"
 	diag "power cut $(ms_between "$since" "$(died_at 2 "$since")") ms after its daemon stood still"
 	# The agent switches the node off and on again, and verifies each step.
 	await 60 log_contains 1 "fence n2 dev 0.0 agent fence_ipmilan result: success"
@@ -186,7 +184,7 @@ fabric_fenced_node_is_unfenced_only_after_reboot() {
 	[ "$(fence_count 3 "$since")" = 0 ]
 }
 
-cluster_start 3 transport=udpu lun=faulty
+cluster_start 3 lag=2 transport=udpu lun=faulty
 bmc_start 2 || { echo "Bail out! no BMC"; exit 99; }
 conf_agents
 corosync_start 1 2 3

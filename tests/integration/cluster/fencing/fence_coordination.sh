@@ -273,7 +273,7 @@ circular_fence_request_is_rejected_immediately() {
 CIRCLE="qdiskd and Pacemaker are asking each other to fence the node"
 check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
 
-cluster_start 2 transport=udpu token=3000 lun=faulty
+cluster_start 2 lag=2 transport=udpu token=3000 lun=faulty
 boot fence_qdisk
 scenario poison_pill_fencing_is_rejected_without_watchdog
 scenario death_is_fenced_at_once_and_joined_by_pacemaker

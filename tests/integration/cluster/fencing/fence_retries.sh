@@ -48,7 +48,7 @@ unreachable_device_is_retried_with_growing_pauses() { is_retried_with_growing_pa
 
 scenario_reset() { :; }
 
-cluster_start 2 transport=udpu token=3000 quorumd='master_wins="0"'
+cluster_start 2 lag=2 transport=udpu token=3000 quorumd='master_wins="0"'
 bmc_start 2 || { echo "Bail out! no BMC"; exit 99; }
 device_configure 1 fence_ipmilan "ip=\"$(bmc_address 2)\" username=\"fence\" password=\"wrong\" lanplus=\"1\" cipher=\"3\""
 device_configure 2 fence_apc 'ip="127.0.0.1" ssh="1" username="apc" password="Zq7apc" plug="1"'
