@@ -138,6 +138,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_TEST_BOTH, task_test_both },
 		{ FENCE_TASK_PROBE_DEVICE, fence_probe_device },
 		{ FENCE_TASK_PROBE_PING, fence_probe_ping },
+		{ FENCE_TASK_PROBE_RACE, fence_probe_race },
 		{ FENCE_TASK_PROBE_NETWORK, fence_probe_network },
 		{ FENCE_TASK_PROBE_PACEMAKER, fence_probe_pacemaker },
 		{ FENCE_TASK_PROBE_HISTORY, fence_pacemaker_progress },

@@ -65,8 +65,16 @@ static void on_race_message(void *arg, enum fence_msg kind, const char *text)
 	struct daemon *d = arg;
 
 	log_line(LOG_DEBUG, "%s", text);
-	if (kind != FENCE_MSG_RESULT || !(strtoul(text, NULL, 10) & QD_EXT_CAN_FENCE))
+	if (kind != FENCE_MSG_RESULT)
 		return;
+	if (!(strtoul(text, NULL, 10) & QD_EXT_CAN_FENCE)) {
+		if (d->probes.race_probe_id == d->engine.state.outage.race.first_probe_id)
+			log_line(
+				LOG_WARNING,
+				"no fence device of %s answers; that node is not fenced until one does",
+				daemon_node_name(d, d->engine.state.outage.race.rival));
+		return;
+	}
 	d->probes.found.device_answered_id = d->probes.race_probe_id;
 	qd_engine_probed(&d->engine, d->probes.found);
 }
@@ -247,6 +255,17 @@ static bool partition_has_won(const struct qd_state *s)
 	return s->cs.quorate;
 }
 
+/* Return true, and begin a longer pause, if the race's probe may log in now. */
+static bool race_login_take(struct probes *p)
+{
+	if (daemon_now_ms() < p->race_login_ms + p->race_pause_ms)
+		return false;
+	p->race_login_ms = daemon_now_ms();
+	p->race_pause_ms = p->race_pause_ms ? MIN(2 * p->race_pause_ms, RACE_LOGIN_PAUSE_MAX_MS)
+					    : RACE_LOGIN_PAUSE_MIN_MS;
+	return true;
+}
+
 /* Probe the rival's fence device as often as the protocol asks, but never twice at once. */
 static void race_probe_tick(struct daemon *d)
 {
@@ -255,6 +274,7 @@ static void race_probe_tick(struct daemon *d)
 
 	if (!s->outage.race.rival || s->outage.race.fence_ms) {
 		fence_helper_cancel(&p->race, &d->runner);
+		p->race_pause_ms = 0;
 		return;
 	}
 
@@ -264,7 +284,8 @@ static void race_probe_tick(struct daemon *d)
 		return;
 	p->race_probe_id = s->outage.probe_id;
 	fence_monitor_stop(d); /* many devices allow only one login */
-	helper_start(d, &p->race, login_take(p) ? FENCE_TASK_PROBE_DEVICE : FENCE_TASK_PROBE_PING,
+	helper_start(d, &p->race,
+		     race_login_take(p) ? FENCE_TASK_PROBE_RACE : FENCE_TASK_PROBE_PING,
 		     s->outage.race.rival);
 }
 

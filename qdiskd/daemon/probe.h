@@ -1,17 +1,22 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
  * protocol/partition.c, and the probes themselves are in fence/probe.c. The probe of a
- * fence device also serves the race in protocol/outage.c. Nothing here blocks. */
+ * fence device also serves the race in protocol/outage_fence.c. Nothing here blocks. */
 #ifndef QD_DAEMON_PROBE_H
 #define QD_DAEMON_PROBE_H
 
 #include "fence/task.h"
 #include "qd_protocol.h"
 
-/** The probes log in to a fence device at most this often within this period, so that an unstable
- * network cannot exhaust its sessions or lock its account. Further probes only ping the device. */
+/** The probes for the ranking log in to a fence device at most this often within this period, so that
+ * an unstable network cannot exhaust its sessions or lock its account. Further ones only ping it. */
 #define PROBE_LOGINS_MAX       3u
 #define PROBE_LOGINS_PERIOD_MS 600000u
+
+/** A race cannot end without an answer, so its logins go on. The time from the start of one to the
+ * start of the next doubles from the first value to the second. In between, the device is pinged. */
+#define RACE_LOGIN_PAUSE_MIN_MS 4000u
+#define RACE_LOGIN_PAUSE_MAX_MS 60000u
 
 struct daemon;
 
@@ -32,6 +37,8 @@ struct probes {
 	struct fence_helper
 		race; /* probes the fence device for the race of a pair without the disk */
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
+	uint64_t race_login_ms; /* when it last logged in */
+	uint32_t race_pause_ms; /* from then until the next login; 0 before the first of a race */
 	uint64_t begun_s;	/* wall clock when the probes were started */
 	struct probe_history history;
 	uint64_t login_allowed_ms[PROBE_LOGINS_MAX]; /* when each login may be used again */

@@ -44,7 +44,8 @@ struct examination {
 	const struct cib_node *node; /* NULL if the CIB does not have the node */
 	const char *name;	     /* Pacemaker's name of the node */
 	uint64_t timeout_ms;
-	bool is_probe; /* the answer ranks a partition, and fencing may follow at once */
+	bool is_probe;	 /* fencing may follow at once */
+	bool may_be_off; /* a device that reports the node as off works */
 	unsigned count;
 	struct device device[DEVICES_MAX];
 };
@@ -282,7 +283,9 @@ static bool query_poll(struct examination *x, struct device *device)
 		device_set(device, WORKS, "answers, the node is on, but " FENCE_TOO_SLOW_TO_PROBE);
 	else if (code == 0)
 		device_set(device, WORKS, "answers, the node is on");
-	else if (code == PACEMAKER_AGENT_FAILED)
+	else if (code == PACEMAKER_REPORTED_OFF && x->may_be_off)
+		device_set(device, WORKS, "answers, the node is off");
+	else if (code == PACEMAKER_AGENT_FAILED || code == PACEMAKER_REPORTED_OFF)
 		device_set(
 			device, FAILS,
 			"FAILS: it does not report the node as on; Pacemaker's log has the reason");
@@ -376,7 +379,7 @@ static enum fence_outcome test_run(struct examination *x)
 	queries_run(x);
 	one_fails = findings_send(x);
 
-	/* The fencer reports the answer "off" as a failure. */
+	/* The answer "off" has counted as a failure. */
 	if (one_fails && !(was_running && node_is_running(x->s)))
 		return not_tested(x->s, "the node may be off; test again when qdiskd runs on it");
 	if (node_health(x) <= SILENT)
@@ -480,6 +483,13 @@ static bool level_answers_ping(struct examination *x)
 	return false;
 }
 
+static void queries_run_until_level_works(struct examination *x)
+{
+	queries_start(x);
+	while (node_health(x) != WORKS && queries_poll(x))
+		continue;
+}
+
 static enum fence_outcome probe_run(struct examination *x, bool may_log_in)
 {
 	const char *obstacle = fencer_obstacle(x);
@@ -493,9 +503,7 @@ static enum fence_outcome probe_run(struct examination *x, bool may_log_in)
 	if (obstacle || !may_log_in)
 		return FENCE_UNDEFINED;
 	complete = devices_list(x);
-	queries_start(x);
-	while (node_health(x) != WORKS && queries_poll(x))
-		continue;
+	queries_run_until_level_works(x);
 	if (node_health(x) == WORKS)
 		return fence_probe_result(x->s, QD_EXT_CAN_FENCE, FENCE_PROBE_ANSWER);
 	if (node_health(x) == UNTESTED)
@@ -520,4 +528,51 @@ enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_i
 
 	free(x);
 	return outcome;
+}
+
+/* ---- The probe for the race of a pair without the disk ---- */
+
+/* Return the longest time that Pacemaker gives a device to fence or to report a status. */
+static uint64_t full_timeout_ms(const struct examination *x)
+{
+	uint64_t timeout_ms = MAX(x->s->task.base_timeout_ms, x->cib->timeout_ms);
+
+	for (uint32_t i = 0; i < x->cib->device_count; i++)
+		timeout_ms = MAX(timeout_ms, x->cib->device[i].status_timeout_ms);
+	return timeout_ms;
+}
+
+static bool has_only_auxiliary_devices(const struct examination *x)
+{
+	for (unsigned i = 0; i < x->count; i++) {
+		if (x->device[i].health != AUXILIARY)
+			return false;
+	}
+	return x->count > 0;
+}
+
+/* A pending operation is no obstacle, because one that the lost peer has begun may never end. */
+static bool race_probe_run(struct examination *x)
+{
+	const char *obstacle = fencer_obstacle(x);
+
+	if (obstacle && obstacle != is_fencing)
+		return false;
+	x->is_probe = x->may_be_off = true;
+	x->timeout_ms = full_timeout_ms(x);
+	if (level_answers_ping(x) || has_only_auxiliary_devices(x))
+		return true;
+	(void)devices_list(x); /* a device that is too slow to be listed has not answered */
+	queries_run_until_level_works(x);
+	return node_health(x) >= UNTESTED;
+}
+
+bool fence_pacemaker_devices_answer(struct fence_session *s)
+{
+	struct examination *x =
+		examination_new(s, s->task.node_id, s->task.name, s->task.base_timeout_ms);
+	const bool answers = x && race_probe_run(x);
+
+	free(x);
+	return answers;
 }

@@ -153,6 +153,47 @@ enum fence_outcome fence_probe_ping(struct fence_session *s)
 	return fence_pacemaker_probe(s, /* may_log_in */ false);
 }
 
+static bool device_is_reachable(struct fence_session *s, const struct qd_config *config,
+				const struct qd_fence_device *device)
+{
+	char error[RUNNER_TAIL + 1];
+
+	return fence_agent_status(s, qd_config_text(config, device->agent),
+				  qd_config_text(config, device->args),
+				  error) != FENCE_STATUS_FAILED;
+}
+
+static bool device_is_any(struct fence_session *s, const struct qd_config *config,
+			  const struct qd_fence_device *device)
+{
+	(void)s, (void)config, (void)device;
+	return true;
+}
+
+static bool devices_answer(struct fence_session *s)
+{
+	const struct qd_config *config = s->task.config;
+	const struct qd_config_node *node = qd_config_node_of(config, s->task.node_id);
+
+	if (!node || !node->method_count)
+		return fence_pacemaker_devices_answer(s);
+	if (node_passes(s, config, node, device_answers_ping) ||
+	    node_passes(s, config, node, device_is_reachable))
+		return true;
+	if (fence_pacemaker_has_own_devices(s))
+		return fence_pacemaker_devices_answer(s);
+
+	/* With only fence_kdump, there is nothing to probe. */
+	return !node_passes(s, config, node, device_is_any);
+}
+
+enum fence_outcome fence_probe_race(struct fence_session *s)
+{
+	if (devices_answer(s))
+		return fence_probe_result(s, QD_EXT_CAN_FENCE, FENCE_PROBE_ANSWER);
+	return fence_probe_result(s, 0, FENCE_PROBE_NO_ANSWER);
+}
+
 /* ---- The network ---- */
 
 /* The addresses that show which networks the cluster uses. */

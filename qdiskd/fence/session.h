@@ -275,6 +275,9 @@ bool fence_pacemaker_has_own_devices(struct fence_session *s);
  * is true, the devices are only pinged. */
 enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in);
 
+/** Carry out fence_probe_race() with Pacemaker's devices. Return true if they answer. */
+bool fence_pacemaker_devices_answer(struct fence_session *s);
+
 /**
  * Have the local Pacemaker check the reservation keys that it registers for this node. Its monitor of
  * these devices does not look at the keys.
@@ -319,6 +322,13 @@ enum fence_outcome fence_probe_device(struct fence_session *s);
 
 /** Do the part of fence_probe_device() that needs no login: ping the devices. */
 enum fence_outcome fence_probe_ping(struct fence_session *s);
+
+/**
+ * Check whether a request to fence the task's node would reach its devices. Those that answer no ping
+ * are asked for the node's status, with their full timeout. The node may have died, so "off" is an
+ * answer too. A device that cannot be asked counts as answering.
+ */
+enum fence_outcome fence_probe_race(struct fence_session *s);
 
 /**
  * Check the carrier of this node's corosync links, and ping its default gateway for up to a second.

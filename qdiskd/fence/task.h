@@ -54,6 +54,9 @@
 #define FENCE_TASK_PROBE_NETWORK   "probe-network"
 #define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
 
+/** Probe the rival's fence device for the race of a pair without the disk. */
+#define FENCE_TASK_PROBE_RACE "probe-race"
+
 /** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has two decimal
  * numbers: a mask of enum fence_history_flag, and the time in ms that an operation may take. */
 #define FENCE_TASK_PROBE_HISTORY "probe-history"

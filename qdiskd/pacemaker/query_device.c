@@ -13,6 +13,7 @@
  * This is a program of its own, so that no other program needs Pacemaker's libraries.
  */
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -20,21 +21,56 @@
 
 #include "tools.h"
 
-enum { USAGE = 2 };
+enum { USAGE = 2, NO_ANSWER_YET = -1 };
 
-static int query(stonith_t *fencer, const char *device, const char *node, int timeout_s)
+/* The exit status with which a fence agent reports that the node is off. */
+#define AGENT_STATUS_OFF 2
+
+/* Pacemaker's public interface reports "off" like a failure. This function of its library returns the
+ * agent's exit status. It is not public, so the program must also run without it. */
+extern int stonith__exit_status(stonith_callback_data_t *data) __attribute__((weak));
+
+static int status_of(int rc)
 {
-	int rc;
-
-	if (fencer->cmds->connect(fencer, "qdisk-query-device", NULL) != 0)
-		return PACEMAKER_NOT_RUNNING;
-	rc = fencer->cmds->status(fencer, st_opt_sync_call, device, node, timeout_s);
-	(void)fencer->cmds->disconnect(fencer); /* the answer has arrived */
 	if (rc == -ENOTCONN || rc == -ECOMM)
 		return PACEMAKER_NOT_RUNNING;
 	if (rc == -ETIME || rc == -ETIMEDOUT)
 		return PACEMAKER_TIMED_OUT;
 	return rc == 0 ? 0 : PACEMAKER_AGENT_FAILED;
+}
+
+static void on_answer(stonith_t *fencer, stonith_callback_data_t *data)
+{
+	int *status = data->userdata;
+
+	(void)fencer;
+	*status = status_of(data->rc);
+	if (*status == PACEMAKER_AGENT_FAILED && stonith__exit_status &&
+	    stonith__exit_status(data) == AGENT_STATUS_OFF)
+		*status = PACEMAKER_REPORTED_OFF;
+}
+
+/* The fencer limits the agent, and the caller of this program limits the wait for the fencer. */
+static int query(stonith_t *fencer, const char *device, const char *node, int timeout_s)
+{
+	struct pollfd connection = { .events = POLLIN };
+	int call, status = NO_ANSWER_YET;
+
+	if (fencer->cmds->connect(fencer, "qdisk-query-device", &connection.fd) != 0)
+		return PACEMAKER_NOT_RUNNING;
+	call = fencer->cmds->status(fencer, st_opt_none, device, node, timeout_s);
+	if (call < 0)
+		status = status_of(call);
+	else if (fencer->cmds->register_callback(fencer, call, /* timeout */ 0, st_opt_none,
+						 &status, "on_answer", on_answer) < 0)
+		status = PACEMAKER_NOT_RUNNING;
+	while (status == NO_ANSWER_YET) {
+		if (poll(&connection, 1, -1) < 0 || connection.revents != POLLIN ||
+		    !stonith_dispatch(fencer))
+			status = PACEMAKER_NOT_RUNNING;
+	}
+	(void)fencer->cmds->disconnect(fencer); /* the result is known */
+	return status;
 }
 
 int main(int argc, char **argv)

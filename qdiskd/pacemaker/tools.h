@@ -16,9 +16,10 @@
 /** The tool that sends requests to the fencer, for messages. */
 #define PACEMAKER_FENCE_TOOL "stonith_admin"
 
-/** Exit statuses. The first two come only from qdisk-query-device. */
+/** Exit statuses. The first three come only from qdisk-query-device. */
 enum {
-	PACEMAKER_AGENT_FAILED = 1, /* the agent has failed, or has reported the node as off */
+	PACEMAKER_AGENT_FAILED = 1, /* a Pacemaker before 2.1.3 also reports "off" this way */
+	PACEMAKER_REPORTED_OFF = 3,
 	PACEMAKER_TIMED_OUT = 124,
 	PACEMAKER_NOT_RUNNING = 102,
 	PACEMAKER_NOT_INSTALLED = 127,

@@ -58,7 +58,7 @@ all_are_members() {
 }
 pacemaker_settles() { node_exec "$1" timeout 180 crm_resource --wait > /dev/null; }
 
-switch_faults_clear() { rm -f "$RIG_ST"/{refuses,hangs,holds}.* "$RIG_ST"/power-{broken,slow}; }
+switch_faults_clear() { rm -f "$RIG_ST"/{refuses,hangs,holds,slow}.* "$RIG_ST"/power-{broken,slow}; }
 
 # --- observations
 

@@ -6,7 +6,7 @@
 #include "daemon_fixture.h"
 
 static unsigned pings;
-static unsigned logins, history_reads;
+static unsigned logins, race_logins, history_reads;
 
 void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
 {
@@ -25,6 +25,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	(void)runner, (void)task, (void)now_ms;
 	pings += strcmp(name, FENCE_TASK_PROBE_PING) == 0;
 	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
+	race_logins += strcmp(name, FENCE_TASK_PROBE_RACE) == 0;
 	history_reads += strcmp(name, FENCE_TASK_PROBE_HISTORY) == 0;
 	helper->running = true;
 	return 0;
@@ -47,7 +48,7 @@ static void setup(void)
 	d.params.fencing = true;
 	clock_ms = 1000;
 	pings = 0;
-	logins = history_reads = 0;
+	logins = race_logins = history_reads = 0;
 }
 
 static void traffic_stalls(void)
@@ -212,4 +213,30 @@ TEST(race_probe_is_cancelled_before_the_node_fences, race_begins)
 	d.engine.state.outage.race.fence_ms = clock_ms + 1500;
 	probes_tick(&d);
 	assert_false(d.probes.race.running);
+}
+
+/* The protocol asks for a probe every 5 seconds, and none gets an answer. */
+static void race_lasts(unsigned seconds)
+{
+	race_logins = pings = 0;
+	for (unsigned i = 0; i < seconds / 5; i++) {
+		clock_ms += 5000;
+		d.probes.race.running = false;
+		d.engine.state.outage.probe_id++;
+		probes_tick(&d);
+	}
+}
+
+CASE(race_keeps_logging_in_with_growing_pauses, race_begins, race_lasts(70), is(race_logins, 4),
+     race_lasts(600), is(race_logins, 10), is(pings, 110))
+
+TEST(new_race_logs_in_at_once_whatever_came_before, race_begins)
+{
+	race_lasts(70);
+	d.engine.state.outage.race.rival = 0;
+	for (unsigned i = 0; i < PROBE_LOGINS_MAX; i++)
+		traffic_stalls();
+	d.engine.state.outage.race.rival = 2;
+	race_lasts(5);
+	is(race_logins, 1);
 }

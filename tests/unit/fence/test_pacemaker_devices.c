@@ -242,6 +242,46 @@ CASE(refused_login_replaces_the_reply_to_a_ping, one_bmc, file("status-bmc", 064
      file("pings-bmc", 0644, ""), assert_string_equal(probe(), "0 " FENCE_PROBE_NO_ANSWER),
      has(notes, FENCE_PROBE_PING))
 
+/* ---- The race of a pair without the disk ---- */
+
+static bool answers_race(void)
+{
+	is(fence_probe_race(session()), FENCE_SUCCEEDED);
+	return strstr(notes, CAN_FENCE) != NULL;
+}
+
+TEST(race_gives_a_device_its_full_timeout, one_bmc)
+{
+	assert_true(answers_race());
+	has(calls(), "query bmc n2 60\n");
+	cluster(DEVICE("bmc", "fence_test", NVPAIR("pcmk_reboot_timeout", "90s")), "bmc", "");
+	assert_true(answers_race());
+	has(calls(), "query bmc n2 90\n");
+	cluster(DEVICE("bmc", "fence_test", NVPAIR("pcmk_status_timeout", "2min")), "bmc", "");
+	assert_true(answers_race());
+	has(calls(), "query bmc n2 120\n");
+}
+
+CASE(device_that_fails_or_times_out_does_not_answer_the_race, one_bmc,
+     file("status-bmc", 0644, "1"), assert_false(answers_race()), file("status-bmc", 0644, "124"),
+     assert_false(answers_race()))
+CASE(off_is_an_answer_only_in_the_race, one_bmc, file("status-bmc", 0644, "3"),
+     assert_true(answers_race()), is(test(), FENCE_FAILED),
+     assert_string_equal(probe(), "0 " FENCE_PROBE_NO_ANSWER))
+CASE(race_does_not_occupy_a_device_that_answers_a_ping, one_bmc, file("pings-bmc", 0644, ""),
+     assert_true(answers_race()), lacks(calls(), "query"))
+CASE(pending_fencing_does_not_keep_a_device_from_answering_the_race, one_bmc,
+     file("xml", 0644, "<fence_event action='reboot' status='pending'/>"),
+     assert_true(answers_race()))
+CASE(device_that_cannot_be_probed_answers_the_race, setup,
+     cluster(DEVICE("site", "fence_site", ""), "site", ""), assert_true(answers_race()),
+     cluster(DEVICE("dump", "fence_kdump", ""), "dump", ""), assert_true(answers_race()),
+     lacks(calls(), "query"))
+CASE(kdump_does_not_answer_for_a_silent_device, setup,
+     cluster(DEVICE("dump", "fence_kdump", "") POWER("bmc"), "dump bmc",
+	     LEVEL("dump") LEVEL("bmc")),
+     file("status-bmc", 0644, "124"), assert_false(answers_race()))
+
 /* ---- Names and reservation keys ---- */
 
 TEST(node_without_a_name_in_corosync_is_tested_under_pacemakers_name, one_bmc)

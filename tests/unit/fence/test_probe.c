@@ -61,6 +61,21 @@ TEST(probe_without_a_login_reports_only_a_device_that_answers_the_ping, agents_s
 	lacks(calls(), "action=status");
 }
 
+static bool answers_race(const char *methods)
+{
+	plan(&config, 2, methods);
+	is(fence_probe_race(session_for(2)), FENCE_SUCCEEDED);
+	lacks(calls(), "action=reboot");
+	return strstr(notes, ANSWERS) != NULL;
+}
+
+CASE(method_that_reports_the_rival_as_off_answers, agents_setup, file("off-psu=1", 0644, ""),
+     assert_true(answers_race("psu=1")))
+CASE(method_with_a_failing_device_does_not_answer_the_race, agents_setup,
+     assert_false(answers_race("psu=1,do=deny")))
+CASE(method_with_nothing_to_probe_answers_the_race, agents_setup,
+     assert_true(answers_race("ping=1")))
+
 TEST(broken_backup_method_is_lost_redundancy, agents_setup)
 {
 	plan(&config, 2, "psu=1|do=deny");

@@ -192,6 +192,26 @@ fencing_that_began_before_qdiskd_started_is_repeated() {
 	disk_returns 1
 }
 
+# Like the service of a cloud, the device has no address to ping, and needs 10 seconds. It reports the
+# dead peer as off. At first it refuses every login.
+slow_device_without_ping_gets_a_request_only_after_it_has_answered() {
+	node_exec 1 crm_resource --resource pdu2 --delete-parameter ip > /dev/null
+	disk_outage_begin err 2
+	: > "$RIG_ST/refuses.pdu2"
+	echo 10 > "$RIG_ST/slow.pdu2"
+	node_power_cut 2
+	await $((3 * TAKEOVER_S)) log_contains 1 "no fence device of n2 answers"
+	[ -z "${RIG_LONG:-}" ] || steadily 70 node_blocked 1 1
+	switchings_are ""
+	rm "$RIG_ST/refuses.pdu2"
+	takes_over 1
+	switchings_are "pdu2 reboot"
+	quorum_follows_fencing 1 2
+	switch_faults_clear
+	node_exec 1 crm_resource --resource pdu2 --set-parameter ip --parameter-value "$SWITCH_ADDRESS" > /dev/null
+	disk_returns 1
+}
+
 # Pacemaker's history has successes for n2 from the earlier scenarios.
 survivor_without_a_fencer_waits_for_manual_confirmation() {
 	disk_outage_begin err 2
@@ -299,6 +319,7 @@ pair_scenarios() {
 	scenario_long second_node_fences_when_the_first_is_isolated_in_outage
 	scenario survivors_keep_quorum_without_fencing_after_clean_shutdown_in_outage
 	scenario fencing_that_began_before_qdiskd_started_is_repeated
+	scenario slow_device_without_ping_gets_a_request_only_after_it_has_answered
 	scenario survivor_without_a_fencer_waits_for_manual_confirmation
 	scenario node_that_boots_alone_with_the_disk_fences_its_peer_first
 }
