@@ -302,6 +302,16 @@ add_adapts_pacemaker_in_a_cluster_that_has_the_disk() {
 	cib_is_adapted
 }
 
+repeated_add_raises_fence_delay() {
+	primitive power stonith:fence_ipmilan pcmk_delay_max=77 | cib_write
+	succeeds add-disk --yes
+	grep -q 'fence_delay: 77s' "$RIG_ST/n2/corosync.conf"
+	primitive power stonith:fence_ipmilan pcmk_delay_max=20 | cib_write
+	succeeds add-disk --show
+	refute grep fence_delay: "$RIG_ST/output"
+	rm "$RIG_ST/cib.xml"
+}
+
 delays_are_kept() {	# REASON
 	cib_summary > "$RIG_ST/cib.before"
 	succeeds add-disk --yes
@@ -446,13 +456,20 @@ add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 	rm "$RIG_ST/cib.xml"
 }
 
-add_keeps_the_longest_fixed_delay_as_fence_delay() {
+add_keeps_the_longest_delay_as_fence_delay() {
 	outage_mode_is on 'fence_ipmilan pcmk_delay_base=n1:12s;n2:0' 'fence_ipmilan delay=8'
 	output_has '^\+.*fence_delay: 12s$'
 	outage_mode_is on 'fence_ipmilan pcmk_delay_base=1min'
 	output_has '^\+.*fence_delay: 60s$'
-	outage_mode_is on 'fence_ipmilan pcmk_delay_max=30s'
+	outage_mode_is on 'fence_ipmilan pcmk_delay_max=30500ms delay=8'
+	output_has '^\+.*fence_delay: 31s$'
+	property=priority-fencing-delay=PT1M30S outage_mode_is on 'fence_ipmilan delay=8'
+	output_has '^\+.*fence_delay: 90s$'
+	outage_mode_is on 'fence_ipmilan delay=2'
 	refute grep fence_delay: "$RIG_ST/output"
+	primitive power stonith:fence_ipmilan delay=P1D | cib_write
+	fails add-disk /dev/qlun --show
+	output_has "'P1D' cannot be kept"
 	rm "$RIG_ST/cib.xml"
 }
 
@@ -654,8 +671,9 @@ scenario failed_remove_does_not_restore_the_delays
 scenario remove_with_pcs_rolls_back_or_removes_expected_votes
 scenario remove_restores_the_delays
 scenario add_enables_outage_mode_only_if_every_node_has_power_fencing
-scenario add_keeps_the_longest_fixed_delay_as_fence_delay
+scenario add_keeps_the_longest_delay_as_fence_delay
 scenario add_follows_a_remove
+scenario repeated_add_raises_fence_delay
 scenario add_freezes_only_with_pure_power_fencing_and_remove_undoes_it
 scenario set_is_distributed_by_crmsh_and_pcs
 scenario set_fails_if_a_node_does_not_get_the_file
