@@ -271,6 +271,13 @@ void qd_engine_set_past_ring(struct qd_engine *engine, struct qd_ring_id ring);
 void qd_engine_tick(struct qd_engine *engine, uint32_t missed);
 
 /**
+ * Check that the `bytes` of a successful read begin with the label with which the daemon started.
+ *
+ * @return QD_IO_OK or QD_IO_LABEL_MISMATCH
+ */
+enum qd_io qd_engine_check_label(struct qd_engine *engine, const uint8_t *bytes);
+
+/**
  * Report the completion of the read that the `read` operation started.
  *
  * @param io     QD_IO_OK or QD_IO_ERROR

@@ -115,9 +115,7 @@ void disk_io_write(void *ctx, uint32_t slot, const void *bytes, size_t size, boo
 	enum aio_durability how = durable ? AIO_DURABLE : AIO_CACHED;
 	int rc;
 
-	if (d->disk.absent)
-		rc = -DEVICE_NOT_OPENED;
-	else if (slot == d->params.node_id)
+	if (slot == d->params.node_id)
 		rc = aio_write_block(d->aio, offset, bytes, size, how);
 	else
 		rc = aio_evict(d->aio, offset, bytes, size, how);
@@ -139,9 +137,13 @@ static bool own_slot_is_outdated(const struct qd_state *s)
 static void read_done(struct daemon *d, enum qd_io io, uint32_t latency_us)
 {
 	const bool was_outdated = own_slot_is_outdated(&d->engine.state);
+	const uint8_t *bytes = io == QD_IO_OK ? aio_slots(d->aio) : NULL;
 
+	if (io == QD_IO_OK)
+		aio_set_label_verified(d->aio,
+				       qd_engine_check_label(&d->engine, bytes) == QD_IO_OK);
 	d->reopen.read_failed = io == QD_IO_ERROR;
-	qd_engine_read_done(&d->engine, io, io == QD_IO_OK ? aio_slots(d->aio) : NULL, latency_us);
+	qd_engine_read_done(&d->engine, io, bytes, latency_us);
 	if (device_is_file(&d->disk.device) && !was_outdated &&
 	    own_slot_is_outdated(&d->engine.state))
 		log_line(

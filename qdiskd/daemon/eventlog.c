@@ -65,15 +65,12 @@ static uint32_t offset_of(uint32_t number)
 	return number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES;
 }
 
-/*
- * Do not write while other I/O hangs, because this write would hang too. Do not write unless the
- * last read has confirmed the label, because the disk may no longer belong to this cluster.
- */
+/* Do not write while other I/O hangs, because this write would hang too. */
 static bool may_write(const struct eventlog_writer *writer)
 {
 	const struct qd_engine *e = writer->target.engine;
 
-	return e->label_io == QD_IO_OK && !e->reads.late_since_ms && !e->writes.late_since_ms;
+	return !e->reads.late_since_ms && !e->writes.late_since_ms;
 }
 
 /* Write the oldest queued event, and as many later ones as belong in the same sector. */
@@ -81,6 +78,7 @@ static void write_next(struct eventlog_writer *writer)
 {
 	const uint32_t size = writer->target.disk->device.sector_size;
 	uint32_t number = writer->number + 1 - writer->count, sector = offset_of(number) / size;
+	int rc;
 
 	if (writer->count == 0 || writer->writing || !may_write(writer))
 		return;
@@ -90,11 +88,13 @@ static void write_next(struct eventlog_writer *writer)
 	     number++, writer->writing++)
 		memcpy(writer->sector + offset_of(number) % size,
 		       writer->queue[number % EVENTLOG_QUEUE], QD_EVENT_BYTES);
-	if (aio_evict(*writer->target.aio, writer->offset + (uint64_t)sector * size, writer->sector,
-		      size, AIO_CACHED) == 0)
+	rc = aio_evict(*writer->target.aio, writer->offset + (uint64_t)sector * size,
+		       writer->sector, size, AIO_CACHED);
+	if (rc == 0)
 		return;
 	writer->writing = 0;
-	writer->retry_ms = daemon_now_ms() + RETRY_MS;
+	if (rc != -AIO_UNVERIFIED) /* such a write has not reached the disk, so it needs no pause */
+		writer->retry_ms = daemon_now_ms() + RETRY_MS;
 }
 
 bool eventlog_done(struct eventlog_writer *writer, const struct aio_done *done)

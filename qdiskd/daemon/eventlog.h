@@ -14,7 +14,7 @@
 /** Where the events are written. The objects must stay valid for as long as the writer is used. */
 struct eventlog_target {
 	const struct quorum_disk *disk;
-	/* The engine tells whether the disk responds and has the right label. */
+	/* The engine tells whether the disk responds. */
 	const struct qd_engine *engine;
 	struct aio *const *aio; /* indirect, because a reload may replace the AIO context */
 };

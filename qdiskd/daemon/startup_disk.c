@@ -23,17 +23,25 @@
 
 /*
  * Write the label and return 0 or a positive errno, which becomes the child's exit code. If the
- * write hangs, only the child is stuck in the kernel.
+ * write hangs, only the child is stuck in the kernel. This is the only write that does not pass
+ * through disk/aio.c, so it verifies the label itself.
  */
 static int label_write_in_child(const struct daemon *d)
 {
 	const struct qd_device *dev = &d->disk.device;
 	uint8_t bytes[QD_SECTOR_MAX] = { 0 };
+	struct qd_label found;
 	int rc;
 
 	(void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* cannot fail: a valid signal */
 	(void)close(d->instance.lock_fd);
 	(void)close_range(STDIN_FILENO, STDERR_FILENO, 0);
+	rc = device_read(dev, 0, bytes, dev->sector_size);
+	if (rc != 0)
+		return -rc;
+	if (qd_label_decode(bytes, dev->sector_size, &found) != QD_CORRUPT_NONE ||
+	    !qd_label_same_disk(&found, &d->disk.label))
+		return DEVICE_LABEL_CHANGED;
 	qd_label_encode(&d->disk.label, bytes, dev->sector_size);
 	rc = device_write(dev, 0, bytes, dev->sector_size);
 	return -(rc == 0 ? device_flush(dev) : rc);

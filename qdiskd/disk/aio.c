@@ -41,6 +41,7 @@ struct nowait {
 
 struct aio {
 	int fd, event_fd;
+	bool label_verified; /* see aio_set_label_verified() */
 	io_context_t context;
 	int queue[2]; /* pipe that carries requests to the submit thread; -1 without that thread */
 	pthread_t thread;
@@ -186,7 +187,13 @@ int aio_move(struct aio *a, int fd)
 	if (aio_busy(a))
 		return -EBUSY;
 	a->fd = fd;
+	a->label_verified = false;
 	return 0;
+}
+
+void aio_set_label_verified(struct aio *a, bool verified)
+{
+	a->label_verified = verified;
 }
 
 int aio_close(struct aio *a)
@@ -246,13 +253,17 @@ int aio_read_slots(struct aio *a, uint32_t slot_count)
 {
 	const size_t bytes = (1 + (size_t)slot_count) * a->slot_bytes;
 	struct request *r = &a->request[0];
+	int rc;
 
 	if (bytes > a->read_bytes)
 		return -EINVAL;
 	if (r->in_flight)
 		return -EBUSY;
 	io_prep_pread(&r->iocb, a->fd, r->buffer, bytes, 0);
-	return submit(a, r, /* rw_flags */ 0);
+	rc = submit(a, r, /* rw_flags */ 0);
+	if (rc != 0)
+		a->label_verified = false;
+	return rc;
 }
 
 const uint8_t *aio_slots(const struct aio *a)
@@ -270,6 +281,8 @@ static int write_submit(struct aio *a, struct request *r, uint64_t offset, const
 			size_t size, enum aio_durability durability)
 {
 	assert(!r->in_flight);
+	if (!a->label_verified)
+		return -AIO_UNVERIFIED;
 	memcpy(r->buffer, bytes, size);
 	io_prep_pwrite(&r->iocb, a->fd, r->buffer, size, (long long)offset);
 	return submit(a, r, durability == AIO_DURABLE ? RWF_DSYNC : 0);
@@ -336,6 +349,8 @@ static void complete(struct aio *a, const struct io_event *e, aio_done_fn done, 
 		d.result = res == -EOPNOTSUPP && r->nowait ? -EAGAIN : (int)res;
 	else
 		d.result = (unsigned long)res == r->iocb.u.c.nbytes ? 0 : -ENODATA;
+	if (r->kind == AIO_READ && d.result != 0)
+		a->label_verified = false;
 	done(arg, &d);
 }
 

@@ -32,6 +32,8 @@
 #define AIO_WRITE_BYTES 4096u
 /** Number of consecutive -EAGAIN completions after which RWF_NOWAIT is dropped. */
 #define AIO_NOWAIT_TRIES 3u
+/** The errno value of a write that is refused; see aio_set_label_verified(). */
+#define AIO_UNVERIFIED EMEDIUMTYPE
 
 /** An AIO context with its buffers. Not thread-safe. */
 struct aio;
@@ -92,6 +94,14 @@ int aio_open(int fd, uint32_t slot_count, uint32_t slot_size, uint32_t sector_si
 int aio_move(struct aio *a, int fd);
 
 /**
+ * Report whether the read that has just completed shows the expected label.
+ *
+ * A device that fails may return with other contents, so every write is refused unless the label is
+ * verified. It is not after aio_open(), after aio_move(), or after a read that has not succeeded.
+ */
+void aio_set_label_verified(struct aio *a, bool verified);
+
+/**
  * Release the context, which may be NULL. The disk's descriptor is not closed.
  *
  * Nothing is released while requests are in flight, because waiting for them could block
@@ -131,7 +141,7 @@ const uint8_t *aio_slots(const struct aio *a);
  *
  * @param offset  byte offset on the disk, a multiple of the sector size
  * @param size    a multiple of the sector size, at most AIO_WRITE_BYTES
- * @return as aio_read_slots(), or -EINVAL for an invalid offset or size
+ * @return as aio_read_slots(), -AIO_UNVERIFIED, or -EINVAL for an invalid offset or size
  */
 int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t size,
 		    enum aio_durability durability);

@@ -12,9 +12,8 @@ static bool label_same(const struct qd_label *a, const struct qd_label *b)
 	       a->has_ext == b->has_ext && memcmp(a->uuid, b->uuid, QD_UUID_LEN) == 0;
 }
 
-/* Check that the disk still has the label with which the daemon started. A label that matched last
- * time is decoded again only if its bytes have changed. */
-static enum qd_io engine_label(struct qd_engine *e, const uint8_t *bytes)
+/* A label that matched last time is decoded again only if its bytes have changed. */
+enum qd_io qd_engine_check_label(struct qd_engine *e, const uint8_t *bytes)
 {
 	struct qd_label now;
 
@@ -50,7 +49,7 @@ static uint32_t restart_digest(const struct qd_slot *slot, const uint8_t *bytes)
 enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 {
 	const qd_mask configured = e->state.params.nodes;
-	enum qd_io io = engine_label(e, bytes);
+	enum qd_io io = qd_engine_check_label(e, bytes);
 
 	if (io != QD_IO_OK)
 		return io;

@@ -68,6 +68,7 @@ void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, 
 	disk->fd = loop_attach(disk, sector_size);
 	assert_true(disk->fd >= 0);
 	assert_int_equal(aio_open(disk->fd, SLOTS, SLOT, sector_size, &disk->aio), 0);
+	aio_set_label_verified(disk->aio, true);
 }
 
 void loop_disk_destroy(struct disk *disk)

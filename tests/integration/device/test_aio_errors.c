@@ -27,6 +27,7 @@ TEST(aio_wrong_sector_size_is_an_error_and_keeps_nowait)
 
 	loop_disk_create(&disk, work_dir, 4096, LOOP_DISK_BYTES);
 	assert_int_equal(aio_open(disk.fd, SLOTS, SLOT, 512, &a), 0);
+	aio_set_label_verified(a, true);
 	r = aio_write_block(a, SLOT, block, sizeof(block), AIO_CACHED);
 	if (r == 0) {
 		assert_int_equal(aio_wait(a, 2000, loop_disk_record_completion, &disk), 1);
@@ -63,6 +64,7 @@ TEST(aio_write_to_readonly_descriptor_is_an_error)
 	fd = open(disk.device, O_RDONLY | O_DIRECT | O_CLOEXEC);
 	assert_true(fd >= 0);
 	assert_int_equal(aio_open(fd, SLOTS, SLOT, 512, &a), 0);
+	aio_set_label_verified(a, true);
 	assert_int_equal(aio_write_block(a, SLOT, block, sizeof(block), AIO_CACHED), -EBADF);
 	assert_int_equal(aio_busy(a), 0);
 	assert_int_equal(aio_close(a), 0);

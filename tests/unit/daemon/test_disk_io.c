@@ -15,6 +15,7 @@
 static struct daemon d;
 static struct aio_done completion;
 static char logged[1024];
+static bool label_verified;
 
 void log_line(int priority, const char *format, ...)
 {
@@ -32,6 +33,18 @@ int aio_reap(struct aio *a, aio_done_fn done, void *arg)
 	(void)a;
 	done(arg, &completion);
 	return 1;
+}
+
+void aio_set_label_verified(struct aio *a, bool verified)
+{
+	(void)a;
+	label_verified = verified;
+}
+
+enum qd_io qd_engine_check_label(struct qd_engine *engine, const uint8_t *bytes)
+{
+	(void)bytes;
+	return engine->label_io;
 }
 
 /* The remaining stubs only satisfy the linker. */
@@ -141,3 +154,7 @@ CASE(changed_label_counts_as_a_read_error, setup, d.engine.label_io = QD_IO_LABE
 
 CASE(full_queue_is_no_error, setup, assert_string_equal(complete(AIO_READ, -EAGAIN, 1), ""),
      is(d.snapshot.counts.io_errors, 0))
+
+CASE(only_the_right_label_allows_writes, setup, complete(AIO_READ, 0, 1),
+     assert_true(label_verified), d.engine.label_io = QD_IO_LABEL_MISMATCH,
+     complete(AIO_READ, 0, 1), assert_false(label_verified))

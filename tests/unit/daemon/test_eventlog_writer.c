@@ -73,7 +73,6 @@ static void setup(void)
 	memset(&engine, 0, sizeof(engine));
 	in_flight = 0;
 	submit_result = 0;
-	engine.label_io = QD_IO_OK;
 	disk.device.sector_size = 4096;
 	writer = (struct eventlog_writer){ .target = { &disk, &engine, &aio },
 					   .offset = qd_eventlog_offset(NODE) };
@@ -115,7 +114,7 @@ CASE(failed_write_is_retried, setup, put(1), complete(-EIO), write_is_retried_af
 CASE(rejected_write_is_retried, setup, submit_result = -EAGAIN, put(1), submit_result = 0,
      write_is_retried_after_a_pause())
 
-TEST(nothing_is_written_while_the_disk_hangs_or_its_label_is_unconfirmed, setup)
+TEST(events_wait_only_while_the_disk_hangs_or_its_label_is_unverified, setup)
 {
 	engine.reads.late_since_ms = 1;
 	put(1);
@@ -123,10 +122,10 @@ TEST(nothing_is_written_while_the_disk_hangs_or_its_label_is_unconfirmed, setup)
 	engine.writes.late_since_ms = 1;
 	tick(1);
 	engine.writes.late_since_ms = 0;
-	engine.label_io = QD_IO_ERROR;
+	submit_result = -AIO_UNVERIFIED;
 	tick(1);
 	is(in_flight, 0);
-	engine.label_io = QD_IO_OK;
+	submit_result = 0;
 	tick(1);
 	complete(0);
 	assert_true(stored(1, 0));

@@ -144,6 +144,18 @@ overwritten_disk_is_not_written_until_label_is_restored() {
 	all_recover "$since"
 }
 
+# Such a disk may hold anything. The errors give each node events to record, and writes would succeed.
+unreadable_disk_is_not_written() {
+	local n
+	lun_all err
+	for n in 1 2 3; do await 9 total_votes_are "$n" 3; done
+	cp "$RIG_LUN" "$RIG_ST/unreadable"
+	lun_all ok w
+	steadily 3 cmp "$RIG_LUN" "$RIG_ST/unreadable"
+	lun_all ok
+	all_recover "$since"
+}
+
 # Simulate mkqdisk on a machine outside the cluster, which overwrites the label and the slots.
 relabeled_disk_is_not_written_until_label_is_restored() {
 	block_copy "$RIG_LUN" "$RIG_ST/label"
@@ -201,6 +213,7 @@ scenario follower_with_stale_reads_loses_only_its_vote
 scenario master_with_stale_reads_is_replaced_without_fencing
 scenario follower_loses_its_vote_when_reads_lag_by_one_write
 scenario overwritten_disk_is_not_written_until_label_is_restored
+scenario unreadable_disk_is_not_written
 scenario relabeled_disk_is_not_written_until_label_is_restored
 scenario shrunk_disk_removes_only_the_quorum_disk_votes
 scenario split_array_withdraws_votes_and_fences_no_node
