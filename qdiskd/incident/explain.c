@@ -487,6 +487,23 @@ static bool is_due_for_fencing(const struct incident *i, uint32_t id)
 	return away || failed;
 }
 
+/* Return true if the records show that fencing was suspended throughout the incident. */
+static bool fencing_was_suspended(const struct incident *i)
+{
+	const struct timeline_event *events = i->timeline->event;
+	qd_mask witnesses = 0;
+
+	for (uint32_t at = 0; at <= i->last; at++) {
+		if (event_is(&events[at], "fencing-suspended ") && at < i->first)
+			witnesses |= qd_bit(events[at].data.writer);
+		else if (event_is(&events[at], "fencing-resumed "))
+			witnesses = 0;
+		else if (event_is(&events[at], "started "))
+			witnesses &= ~qd_bit(events[at].data.writer);
+	}
+	return (witnesses & nodes_running_before(i->timeline, &events[i->first])) != 0;
+}
+
 /*
  * qdiskd learns of a fencing only when it is complete, and not of every one. The lack of a record
  * therefore proves nothing, so name those of the `nodes` that may be affected.
@@ -528,7 +545,8 @@ static void describe_effects(const struct incident *i, char *text)
 		describe_removal(i, id, text);
 		describe_reaction(i, id, text);
 	}
-	describe_possible_fencing(i, incident_affected(i) & ~kept, text);
+	if (!fencing_was_suspended(i))
+		describe_possible_fencing(i, incident_affected(i) & ~kept, text);
 }
 
 /* ---- The remedy ---- */

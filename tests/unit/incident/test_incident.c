@@ -271,6 +271,17 @@ TEST(end_of_the_loser_of_a_partition_is_not_taken_for_a_power_failure, pair)
 	has(text, "Fencing of n2 may be in progress or complete.");
 }
 
+static void fencing_is_suspended(void)
+{
+	pair();
+	put(1, 1, "fencing-suspended", 1);
+}
+
+CASE(suspended_fencing_is_not_called_possible, fencing_is_suspended, dies(100, 2, 1),
+     assert_causes(1, "unknown"), lacks(text, "Fencing of"))
+CASE(resumed_fencing_is_called_possible, fencing_is_suspended, put(2, 1, "fencing-resumed", 1),
+     dies(100, 2, 1), assert_causes(1, "unknown"), has(text, "Fencing of n2 may be"))
+
 /* The command runs on n1, whose first daemon since the boot started at this time. */
 static void n1_times_out(double up_since_s)
 {
