@@ -155,6 +155,21 @@ static enum cib_policy policy_read(const struct clusterconf_element *options)
 										 : CIB_POLICY_STOP;
 }
 
+static bool has_dlm(const struct clusterconf_element *resources)
+{
+	static const char agents[] = "controld lvmlockd clvm";
+
+	for_each_below (e, resources, "primitive") {
+		if (is_one_of(e, "type", agents))
+			return true;
+	}
+	for_each_child (e, resources, "template") {
+		if (is_one_of(e, "type", agents))
+			return true;
+	}
+	return may_be(resources, "fstype", "gfs2 ocfs2");
+}
+
 static void properties_read(const struct clusterconf_element *top, struct cib *cib)
 {
 	const struct clusterconf_element *options = clusterconf_child(top, "crm_config");
@@ -163,6 +178,7 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 	cib->maintenance_mode = may_be(options, "maintenance-mode", TRUE_WORDS);
 	cib->action_off = may_be(options, "stonith-action fencing-action", "off poweroff");
 	cib->policy = policy_read(options);
+	cib->has_dlm = has_dlm(clusterconf_child(top, "resources"));
 	cib->have_watchdog = may_be(options, "have-watchdog", TRUE_WORDS);
 	cib->watchdog_fences =
 		cib->have_watchdog &&
@@ -585,10 +601,48 @@ static bool disables_a_port(const struct cib_device *device)
 				 "fence_brocade fence_cisco_mds fence_ifmib fence_sanbox2");
 }
 
+static bool only_isolates(const struct cib_device *device)
+{
+	return device->isolates || cib_device_uses_keys(device) || disables_a_port(device);
+}
+
+/* A level succeeds only if all of its devices do, so one that stops the node is enough. */
+static bool level_only_isolates(const struct cib *cib, const char *list)
+{
+	char id[QD_NODE_NAME_LEN];
+	bool isolates = false;
+
+	while (cib_list_next(&list, id)) {
+		const struct cib_device *device = cib_device_find(cib, id);
+
+		if (device && only_isolates(device))
+			isolates = true;
+		else if (!device || !strstr(device->agent, "fence_heuristics_"))
+			return false;
+	}
+	return isolates;
+}
+
+bool cib_fencing_may_only_isolate(const struct cib *cib)
+{
+	qd_mask with_levels = 0;
+
+	for (const struct cib_level *l = cib->level; l < cib->level + cib->level_count; l++) {
+		if (l->targets && level_only_isolates(cib, l->devices))
+			return true;
+		with_levels |= l->targets;
+	}
+	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
+		if (only_isolates(d) && (d->targets & ~with_levels))
+			return true;
+	}
+	return false;
+}
+
 bool cib_fencing_may_leave_running(const struct cib *cib)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (d->isolates || d->poison_pill || cib_device_uses_keys(d) || disables_a_port(d))
+		if (d->poison_pill || only_isolates(d))
 			return true;
 	}
 	return cib_fencing_needs_quorum(cib, NULL);

@@ -75,8 +75,9 @@ struct cib {
 	bool maintenance_mode;
 	bool action_off; /* stonith-action or fencing-action is "off" or "poweroff" */
 	enum cib_policy policy;
-	bool have_watchdog;	  /* sbd is in use */
-	bool watchdog_fences;	  /* sbd is in use, and stonith-watchdog-timeout is not zero */
+	bool has_dlm;	      /* a resource runs DLM or needs it, so the policy must be freeze */
+	bool have_watchdog;   /* sbd is in use */
+	bool watchdog_fences; /* sbd is in use, and stonith-watchdog-timeout is not zero */
 	bool delayed_by_priority; /* priority-fencing-delay is not zero */
 	/* The administrator prefers the node with the top priority: priority-fencing-delay or
 	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add-disk' moves the first property
@@ -148,6 +149,9 @@ bool cib_device_uses_keys(const struct cib_device *device);
  * for a node that keeps running because it still has quorum. A `node` of NULL means any node.
  */
 bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node);
+
+/** Return true if a fencing is known to be able to succeed by only cutting off storage or network. */
+bool cib_fencing_may_only_isolate(const struct cib *cib);
 
 /** Return true if a device is known to leave a fenced node running, or to rely on its loss of quorum. */
 bool cib_fencing_may_leave_running(const struct cib *cib);

@@ -28,6 +28,8 @@ enum field {
 	GUESTS,
 	PENDING,
 	BUSY,
+	MAY_ONLY_ISOLATE,
+	HAS_DLM,
 	FIELDS
 };
 
@@ -51,6 +53,8 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[USES_KEYS] = survey->uses_keys,
 		[FREEZES] = cluster->freezes,
 		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
+		[MAY_ONLY_ISOLATE] = survey->may_only_isolate,
+		[HAS_DLM] = survey->has_dlm,
 		[DEVICE_DELAYED] = survey->device_delayed,
 		[PRIORITY_DELAYED] = survey->priority_delayed,
 		[GUESTS] = survey->guests,
@@ -83,6 +87,8 @@ bool survey_parse(const char *text, struct survey *ret)
 		.uses_keys = field[USES_KEYS] != 0,
 		.needs_quorum = field[NEEDS_QUORUM] != 0,
 		.may_leave_running = field[MAY_LEAVE_RUNNING] != 0,
+		.may_only_isolate = field[MAY_ONLY_ISOLATE] != 0,
+		.has_dlm = field[HAS_DLM] != 0,
 		.device_delayed = field[DEVICE_DELAYED] != 0,
 		.priority_delayed = field[PRIORITY_DELAYED] != 0,
 		.guests = (enum qd_guests)field[GUESTS],

@@ -28,6 +28,8 @@ struct survey {
 	bool uses_keys;	   /* Pacemaker is not stopped, and fences a node with reservation keys */
 	bool needs_quorum; /* it is not stopped, and cib_fencing_needs_quorum() may be true */
 	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
+	bool may_only_isolate;	/* so is cib_fencing_may_only_isolate() */
+	bool has_dlm;		/* a resource in the CIB file runs DLM or needs it */
 	bool device_delayed;	/* a fence device in the CIB file has a delay */
 	bool priority_delayed;	/* the CIB file has a priority-fencing-delay */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */

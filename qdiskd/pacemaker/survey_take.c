@@ -27,6 +27,8 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 		return survey;
 	survey.action_off = cib && cib->action_off;
 	survey.may_leave_running = cib && cib_fencing_may_leave_running(cib);
+	survey.may_only_isolate = cib && cib_fencing_may_only_isolate(cib);
+	survey.has_dlm = cib && cib->has_dlm;
 	survey.priority_delayed = cib && cib->delayed_by_priority;
 	for (uint32_t i = 0; cib && i < cib->device_count; i++)
 		survey.device_delayed |= cib->device[i].delayed;

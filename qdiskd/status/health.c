@@ -798,6 +798,34 @@ static void find_fence_device(struct problem_search *f)
 	}
 }
 
+/* Return true if a node without quorum would keep its services, and no fencing would stop them. */
+static bool freeze_is_unsafe(const struct status_snapshot *s)
+{
+	const struct survey *p = &s->pacemaker;
+
+	return p->cluster.freezes && (p->cluster.fencing_disabled || p->may_only_isolate);
+}
+
+static void find_unsafe_freeze(struct problem_search *f)
+{
+	const struct survey *p = &f->s->pacemaker;
+	const bool disabled = p->cluster.fencing_disabled;
+	char remedy[PROBLEM_LEN];
+
+	if (!freeze_is_unsafe(f->s))
+		return;
+	(void)snprintf(
+		remedy, sizeof(remedy), "%s%s",
+		disabled ? "enable fencing" : "use fencing that always turns the node off",
+		p->has_dlm
+			? "; keep the policy, because DLM needs it"
+			: ", or set the cluster property no-quorum-policy=stop unless you use DLM");
+	add_problem(
+		f, CRITICAL, remedy,
+		"no-quorum-policy is freeze, but %s, so a network partition could run a service on two nodes",
+		disabled ? "fencing is disabled" : "storage fencing leaves a node running");
+}
+
 static void find_suspension(struct problem_search *f)
 {
 	if (f->s->suspension != STATUS_NOT_SUSPENDED)
@@ -1216,6 +1244,7 @@ const struct problem_type problem_types[] = {
 	{ "outdated", .find = find_outdated, .logged = true, .log_after_s = 5 },
 	{ "quorum", .find = find_quorum },
 	{ "traffic-stalled", .find = find_stall },
+	{ "unsafe-freeze", .find = find_unsafe_freeze, .logged = true },
 	{ "unfencing", .find = find_unfencing },
 	{ "storage-access", .find = find_storage_access, .logged = true,
 	  .begin_event = "fence-device-down", .end_event = "fence-device-up" },
@@ -1355,6 +1384,8 @@ static void put_verdict(struct out *o, const struct status_snapshot *s, bool kno
 	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->strays || s->two_node ||
 		   takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
+	} else if (freeze_is_unsafe(s)) {
+		qd_text_add(text, sizeof(text), "is NOT PROTECTED: a service could run twice.");
 	} else if (s->traffic_stalled) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: a failure may be in progress.");

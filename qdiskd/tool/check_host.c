@@ -218,12 +218,15 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 	static const char freeze[] = "set the cluster property no-quorum-policy=freeze";
 	static const char stop[] =
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
+	static const char power[] =
+		"use fencing that always turns the node off; keep the policy, because DLM needs it";
 	const bool fences = !cib->fencing_disabled && cib_has_fencing(cib, NULL);
 	const bool powers_off = freeze_is_safe(cib, p->nodes);
 
 	if (cib->policy == CIB_POLICY_IGNORE)
 		check_add_finding(
-			report, QD_SEV_ERROR, "quorum-ignored", powers_off ? freeze : stop,
+			report, QD_SEV_ERROR, "quorum-ignored",
+			powers_off || cib->has_dlm ? freeze : stop,
 			"Pacemaker's no-quorum-policy is ignore, so a partition without quorum starts resources and fences");
 	else if (cib->policy == CIB_POLICY_FREEZE && fences && !cib_fencing_may_leave_running(cib))
 		check_add_finding(
@@ -231,7 +234,7 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 			"Pacemaker's no-quorum-policy is freeze, so a node without quorum keeps its services until it is fenced, and starts none");
 	else if (cib->policy == CIB_POLICY_FREEZE)
 		check_add_finding(
-			report, QD_SEV_WARNING, "quorum-policy", stop,
+			report, QD_SEV_WARNING, "quorum-policy", cib->has_dlm ? power : stop,
 			"Pacemaker's no-quorum-policy is freeze, but fencing may leave a node running, so its services could run on two nodes");
 	else if (p->outage_mode && powers_off)
 		check_add_finding(

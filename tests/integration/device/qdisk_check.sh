@@ -482,6 +482,8 @@ policies() {
 	policy_is_rated info freeze fence_power && policy_is_rated warning stop fence_power && policy_is_rated warning suicide fence_power &&
 		policy_is_rated warning freeze fence_sbd && policy_is_rated '' stop fence_sbd || return 1
 
+	policy_is_rated warning freeze fence_sbd fstype=gfs2 && ! grep -q policy=stop "$tmp/out" || return 1
+
 	# Like add-disk, check wants freeze only if a device is known to power each node off.
 	policy_is_rated '' stop fence_good && policy_is_rated '' stop fence_storage && policy_is_rated '' stop fence_kdump &&
 		policy_is_rated '' stop fence_power pcmk_host_list=n1 && policy_is_rated warning stop external/ipmi

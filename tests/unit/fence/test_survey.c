@@ -134,6 +134,37 @@ CASE(survey_reports_fencing_that_needs_quorum, setup, cib_write("", DEVICE_FOR("
      cib_write(NVPAIR("have-watchdog", "true"), ""), take(0, "", ""),
      assert_true(survey.needs_quorum))
 
+static const struct survey *survey_of(const char *resources)
+{
+	cib_write("", resources);
+	take(0, "", "");
+	return &survey;
+}
+
+#define POWER_AND_KEYS \
+	DEVICE_FOR("power", "n2") DEVICE("keys", "fence_scsi", NVPAIR("pcmk_host_list", "n2"))
+#define LEVEL(devices)	 "<fencing-level id='l' target='n2' devices='" devices "'/>"
+#define TOPOLOGY(levels) "</resources><fencing-topology>" levels "</fencing-topology><resources>"
+
+TEST(survey_reports_storage_fencing_unless_the_power_is_cut_too, setup)
+{
+	assert_false(survey_of(DEVICE("a", "fence_sbd", ""))->may_only_isolate);
+	assert_true(survey_of(POWER_AND_KEYS)->may_only_isolate);
+	assert_true(
+		survey_of(POWER_AND_KEYS TOPOLOGY(LEVEL("power") LEVEL("keys")))->may_only_isolate);
+	assert_false(survey_of(POWER_AND_KEYS TOPOLOGY(LEVEL("keys,power")))->may_only_isolate);
+}
+
+TEST(survey_reports_dlm, setup)
+{
+	assert_false(
+		survey_of("<primitive id='f'>" NVPAIR("fstype", "xfs") "</primitive>")->has_dlm);
+	assert_true(
+		survey_of("<primitive id='f'>" NVPAIR("fstype", "gfs2") "</primitive>")->has_dlm);
+	assert_true(survey_of("<clone><primitive id='d' type='controld'/></clone>")->has_dlm);
+	assert_true(survey_of("<template id='d' type='controld'/>")->has_dlm);
+}
+
 static bool may_leave_running(const char *properties, const char *devices, int exit_status)
 {
 	cib_write(properties, devices);

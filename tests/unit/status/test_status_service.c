@@ -76,7 +76,10 @@ static void tools_agree(const char *verdict, bool safe)
 	if (safe)
 		return;
 	has(line, verdict);
-	is(state, snapshot.maintenance_s ? PLUGIN_OK : PLUGIN_WARNING);
+	if (cluster->freezes && cluster->fencing_disabled)
+		is(state, PLUGIN_CRITICAL);
+	else
+		is(state, snapshot.maintenance_s ? PLUGIN_OK : PLUGIN_WARNING);
 }
 
 /* Check the verdict in all its forms. `survived` lists the losses that the services survive, apart
@@ -470,3 +473,26 @@ CASE(priority_delay_makes_the_interruption_a_minimum, pair_serves_on_n1,
 CASE(fence_delay_endangers_only_a_race, pair_serves_on_n1, snapshot.pacemaker.device_delayed = true,
      expect(SURVIVES, ALL), disk_fails_for_all(), expect(FAILS, "master node disk "),
      has(reply, "may get both nodes fenced"), has(reply, "remove the delay"))
+
+/* ---- no-quorum-policy=freeze without power fencing ---- */
+
+static void freeze_is_critical(const char *reason)
+{
+	char line[2048];
+
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	lacks(reply, SURVIVES);
+	is(plugin_evaluate(reply, &(struct plugin_limits){ 0 }, line, sizeof(line)),
+	   PLUGIN_CRITICAL);
+	has(line, reason);
+}
+
+CASE(freeze_is_critical_with_storage_fencing, trio, snapshot.pacemaker.may_only_isolate = true,
+     expect(SURVIVES, ALL), cluster->freezes = true, freeze_is_critical("storage fencing"),
+     has(reply, "no-quorum-policy=stop"))
+CASE(freeze_is_critical_without_fencing, trio, cluster->freezes = true, expect(SURVIVES, ALL),
+     cluster->fencing_disabled = true, freeze_is_critical("fencing is disabled"),
+     has(reply, "enable fencing, or set"))
+CASE(stop_is_not_advised_with_dlm, trio,
+     cluster->freezes = snapshot.pacemaker.may_only_isolate = snapshot.pacemaker.has_dlm = true,
+     freeze_is_critical("storage fencing"), has(reply, "DLM needs it"), lacks(reply, "=stop"))

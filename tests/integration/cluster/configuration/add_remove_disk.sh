@@ -484,7 +484,7 @@ policy_becomes() {
 	[ "$(cib_find "//nvpair[@name='no-quorum-policy']/@value")" = "$1" ]
 }
 policy_is_restored() {
-	output_has 'no-quorum-policy from .* to freeze'
+	output_has 'no-quorum-policy from .* to freeze.*safe only while fencing'
 	leaves_steps remove-disk --yes
 	cib_is_as_before
 }

@@ -23,10 +23,16 @@ file_of_a_stopped_pacemaker_neither_suspends_fencing_nor_promises_survival() {
 	await 60 status_is 1 '"\(.pacemaker.state) \(.fencing_suspended) \(.safe)"' "stopped null false"
 }
 
+freeze_is_reported() { status_is 1 'any(.problems[]; .name == "unsafe-freeze")' "$1"; }
+
 settings_suspend_fencing_and_resume_it() {
 	pacemaker_start 1 2
 	await 180 suspended_because 1 stonith-enabled
-	await 90 property_set stonith-enabled true # Pacemaker on node 2 may still be starting
+	freeze_is_reported false
+	await 90 property_set no-quorum-policy freeze # Pacemaker on node 2 may still be starting
+	await 180 freeze_is_reported true
+	await 15 log_contains 1 "could run a service on two nodes; remedy: enable fencing"
+	property_set stonith-enabled true
 	await 180 status_is 1 .safe true
 	await 15 log_contains 1 "problem no longer reported: fencing is suspended"
 }
