@@ -143,6 +143,7 @@ static unsigned small_requests(struct disk *disk)
 		other += aio_read_slots(disk->aio, SLOTS) < 0 || loop_disk_wait(disk, 1, 2000) != 1;
 		refused += disk->last.result == -EAGAIN;
 	} while (disk->last.result != 0 && !other && ++tries < 100);
+	aio_set_label_verified(disk->aio, true);
 	other += aio_write_block(disk->aio, SLOT, block, sizeof(block), AIO_CACHED) < 0;
 	other += loop_disk_wait(disk, 1, 2000) != 1 || disk->last.result != 0;
 	/* The limit persists after the loop device is detached, so restore it even after errors. */

@@ -481,7 +481,7 @@ static void freeze_is_critical(const char *reason)
 	char line[2048];
 
 	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
-	lacks(reply, SURVIVES);
+	assert_null(strstr(reply, SURVIVES));
 	is(plugin_evaluate(reply, &(struct plugin_limits){ 0 }, line, sizeof(line)),
 	   PLUGIN_CRITICAL);
 	has(line, reason);
