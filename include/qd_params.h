@@ -206,6 +206,12 @@ static inline uint64_t qd_vote_expiry_wait_ms(const struct qd_params *params)
 	       2u * (uint64_t)params->timings.interval_ms;
 }
 
+/** Return the time between the chances of the two nodes of a pair to fence without the disk, in ms. */
+static inline uint64_t qd_race_round_ms(const struct qd_params *p)
+{
+	return (uint64_t)p->fence_delay_ms + p->token_ms / 2;
+}
+
 /**
  * Get the consensus timeout that qdiskd sets while the only peer is silent.
  *

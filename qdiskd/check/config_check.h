@@ -163,7 +163,6 @@ struct check_delays {
 	uint64_t node_ms;      /* after the death of a node */
 	uint64_t partition_ms; /* after a network partition */
 	uint64_t race_ms;      /* the further wait of the later node of a pair without the disk */
-	uint64_t yield_ms;     /* what the lower ID adds to that if its peer has kept the disk */
 	uint64_t path_ms;      /* after one node has lost the disk; UINT64_MAX means never */
 };
 

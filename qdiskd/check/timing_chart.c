@@ -94,8 +94,7 @@ struct check_delays check_delays_of(const struct qd_params *p)
 	return (struct check_delays){
 		.node_ms = verdict_ms(p) > dropped_ms(p) ? verdict_ms(p) : dropped_ms(p),
 		.partition_ms = (uint64_t)p->token_ms + p->consensus_ms + p->timings.interval_ms,
-		.race_ms = p->node_count == 2 ? p->token_ms / 2 + (uint64_t)p->fence_delay_ms : 0,
-		.yield_ms = p->node_count == 2 ? p->fence_delay_ms : 0,
+		.race_ms = p->node_count == 2 ? p->post_fail_ms + 2 * qd_race_round_ms(p) : 0,
 		.path_ms = p->path_timeout_ms ? p->path_timeout_ms : verdict_ms(p),
 	};
 }

@@ -498,6 +498,10 @@ static void bid_advance(struct qd_state *s, const struct qd_input *in, struct qd
 	/* The bid ages only while it is on the disk, where peers can see it. */
 	if (in->tick && on_disk)
 		s->elect.bid_ticks++;
+
+	/* Pacemaker fences as soon as this node regains quorum. */
+	if (!s->cs.quorate && race_holds_back(s, in->now_ms))
+		return;
 	if (!s->elect.bid_held && bid_acked(s))
 		master_become(s, in->now_ms, out, /* predecessor */ 0);
 }

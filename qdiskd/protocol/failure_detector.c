@@ -14,11 +14,16 @@
 /* The reports below are the peers' liveness messages. A report that a peer's disk works shows that
  * the peer is alive now. A report that its disk has failed counts as a sign of life for as long as
  * the membership lasts. The reason is that a single dead member stops all corosync traffic, so a
- * live peer could not repeat its report, and would be declared dead as well. */
+ * live peer could not repeat its report, and would be declared dead as well.
+ *
+ * A pair has no third member, and in outage mode the verdict must come before the peer fences this node.
+ * There, the report counts only for as long as corosync's traffic flows. */
 void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms)
 {
 	const struct qd_corosync *cs = &s->cs;
-	qd_mask confirmed = forming ? cs->members : cs->disk_failed | cs->disk_ok;
+	const bool races = qd_count(peers(s)) == 1 && qd_outage_mode_possible(s);
+	const qd_mask confirmed =
+		forming ? cs->members : cs->disk_ok | (races ? 0 : cs->disk_failed);
 
 	if (!cs_usable(cs))
 		return;
@@ -34,6 +39,8 @@ void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms)
 		m->last_traffic_ms = s->liveness.last_traffic_ms;
 		if (qd_has(confirmed, id))
 			m->last_alive_ms = now_ms;
+		else if (qd_has(cs->disk_failed, id) && m->last_alive_ms < m->last_traffic_ms)
+			m->last_alive_ms = m->last_traffic_ms;
 	}
 }
 

@@ -399,9 +399,23 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms);
 /** Return true if the running nodes outside `members` would keep that partition from voting. */
 bool outage_bars_partition(const struct qd_state *s, qd_mask members);
 
+/* ---- qdiskd/protocol/race_order.c ---- */
+
+/** Record the times from which the order of a pair follows. Call this in every step. */
+void race_order_update(struct qd_state *s, uint64_t now_ms);
+
+/** Return the first time from `from_ms` on at which one of a pair may fence without the disk. */
+uint64_t race_chance_ms(const struct qd_state *s, uint64_t from_ms);
+
 /**
- * Return true if this node must not fence yet, because the nodes that block its vote may be a majority
- * that has only lost the disk. Such a majority gets the time to fence first.
+ * Return true if one of a pair must wait for its round although it has the disk. It could not fence
+ * when its peer fell silent, so that peer may be fencing it now.
+ */
+bool race_holds_back(const struct qd_state *s, uint64_t now_ms);
+
+/**
+ * Return true if this node has the disk but must not fence yet. Either it must wait for its round, or the
+ * nodes that block its vote may be a majority that has only lost the disk, and gets the time to fence first.
  */
 bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms);
 

@@ -4,7 +4,7 @@
  * In a pair, fencing is the second arbiter: a node may vote without the disk once it has stopped its
  * peer. In a larger cluster, a majority of the nodes may. The vote guard enforces those rules
  * (qdiskd/guard/outage.c), so safety depends on nothing in this file. It decides when this node
- * announces outage mode, and when it casts the vote on that basis. qdiskd/protocol/outage_fence.c decides
+ * announces outage mode, and when it casts the vote on that basis. qdiskd/protocol/race_order.c decides
  * which node of a pair fences first. See qdisk-protocol(7), "Outage mode". */
 #include "internal.h"
 
@@ -114,12 +114,6 @@ bool qd_needs_first_hand_news(const struct qd_state *s, uint32_t id)
 	return disk_is_lost(s) && !qd_has(s->guard.outage.stopped, id);
 }
 
-bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
-{
-	return is_majority(s, qd_outage_blockers(s)) &&
-	       now_ms < s->guard.membership.since_ms + qd_cluster_vote_expiry_wait_ms(s);
-}
-
 /* ---- At each step ---- */
 
 void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
@@ -158,14 +152,6 @@ static void mode_update(struct qd_state *s, struct qd_actions *out)
 			   s->params.node_id, 0, 0);
 }
 
-static void peer_disk_track(struct qd_state *s)
-{
-	if (!s->liveness.msg.disk_failed || (s->cs.disk_failed & peers(s)))
-		s->outage.lost_disk_first = false;
-	else if (s->cs.disk_ok & peers(s))
-		s->outage.lost_disk_first = true;
-}
-
 /* A starting node has not had the time to be released, so its wait is not worth a message. */
 static void blockers_log(struct qd_state *s, struct qd_actions *out)
 {
@@ -180,6 +166,5 @@ static void blockers_log(struct qd_state *s, struct qd_actions *out)
 void outage_step(struct qd_state *s, struct qd_actions *out)
 {
 	mode_update(s, out);
-	peer_disk_track(s);
 	blockers_log(s, out);
 }

@@ -24,18 +24,6 @@ static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
 	return s->guard.outage.joined ? id : 0;
 }
 
-/* Return how long this node waits before it fences its rival, once the fence device has answered.
- *
- * The two nodes never wait equally long. The order follows from their IDs, because they may disagree
- * about the last master. A peer that still has the disk fences at once, so the node with the lower ID
- * goes last if it has seen its peer keep the disk. */
-static uint64_t race_delay_ms(const struct qd_state *s, uint32_t id)
-{
-	const uint32_t turns = id < s->params.node_id ? 1 : s->outage.lost_disk_first ? 2 : 0;
-
-	return s->params.token_ms / 2 + (uint64_t)turns * s->params.fence_delay_ms;
-}
-
 /* Probe the rival's fence device until it answers, and then set the time for fencing.
  *
  * A request to a device that is out of reach would take effect when the network returns, and reset a
@@ -52,7 +40,7 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 	}
 	waited_ms = in->now_ms - race->since_ms;
 	if (in->probe.device_answered_id >= race->first_probe_id) {
-		race->fence_ms = in->now_ms + race_delay_ms(s, id);
+		race->fence_ms = in->now_ms + s->params.token_ms / 2;
 		if (waited_ms > s->params.token_ms / 2)
 			race->fence_ms += s->params.token_ms + s->params.consensus_ms;
 	} else if (in->now_ms >= race->next_probe_ms) {
@@ -73,17 +61,23 @@ static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_a
 {
 	struct qd_race *race = &s->outage.race;
 	const uint32_t id = rival(s, in->now_ms);
+	const bool scheduled = race->fence_ms != 0;
 
 	if (!id || attempt_is_excluded(peer_of(s, id), in->now_ms)) {
 		*race = (struct qd_race){ 0 };
 		return;
 	}
-	if (!race->fence_ms) {
+	if (!scheduled)
 		race_schedule(s, id, in);
-		if (race->fence_ms)
-			logmsg_add(out, QD_LOGMSG_OUTAGE_RACE, id, race->fence_ms - in->now_ms, 0);
-	}
-	if (race->fence_ms && in->now_ms >= race->fence_ms)
+	if (!race->fence_ms)
+		return;
+
+	/* A daemon that was stalled during its round must wait for the next one. */
+	race->fence_ms =
+		race_chance_ms(s, race->fence_ms > in->now_ms ? race->fence_ms : in->now_ms);
+	if (!scheduled)
+		logmsg_add(out, QD_LOGMSG_OUTAGE_RACE, id, race->fence_ms - in->now_ms, 0);
+	if (in->now_ms >= race->fence_ms)
 		fence_by_agent(s, id, out);
 }
 

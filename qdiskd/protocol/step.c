@@ -467,6 +467,7 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 		out->want_immediate_cycle = true;
 	outdated_update(s);
 	outage_step(s, out);
+	race_order_update(s, in->now_ms);
 	outage_fence_step(s, in, out);
 	vote_step(s, in, out);
 	stop_step(s, in, out);

@@ -410,15 +410,6 @@ static bool election_runs(const struct status_snapshot *s)
 	return !s->master && !s->outage.active;
 }
 
-/* Return for how long the survivor may wait before it fences; see protocol/outage_fence.c. */
-static uint64_t race_wait_ms(const struct status_snapshot *s, const struct outcome *o)
-{
-	const qd_mask lower = qd_bit(qd_lowest(s->corosync.members));
-	const bool yields = !s->outage.active && (o->quorate & lower & diskless_heir(s));
-
-	return o->waits ? s->delays.race_ms + (yields ? s->delays.yield_ms : 0) : 0;
-}
-
 /* Return for how many seconds a failure from which the services recover would interrupt them, or 0 if
  * it would not or that is not known. Fencing and the start of the services come on top. */
 static uint64_t interruption_s(const struct status_snapshot *s, enum loss loss,
@@ -433,7 +424,7 @@ static uint64_t interruption_s(const struct status_snapshot *s, enum loss loss,
 	if (loss == LOSS_DISK || loss == LOSS_PATH || harm_of(o) > HARM_PAUSE ||
 	    !(hit & serving(s)))
 		return 0;
-	return (o->delay_ms + race_wait_ms(s, o) + 999) / 1000;
+	return (o->delay_ms + (o->waits ? s->delays.race_ms : 0) + 999) / 1000;
 }
 
 /* Return true if this node can predict the effect of the next failure. */

@@ -147,6 +147,7 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
 	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
 			     !w->setup.fabric_fencing;
+	uint64_t acts_at = 0;
 
 	sim_check_not_outdated(w, n, "fences a node although its own data is outdated");
 	if (!incarnation && !qd_runs_without_disk(&n->d.engine.state) &&
@@ -167,9 +168,13 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	w->stats.fences++;
 	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000,
 		      0);
-	if (works && !false_success && !w->setup.fabric_fencing)
-		sim_push(w, w->now + sim_random(w, takes / 2, takes), SIM_EV_FENCE_HIT, n->index,
-			 node_id, 0);
+	if (works && !false_success && !w->setup.fabric_fencing) {
+		acts_at = w->now +
+			  sim_random(w, w->setup.devices_act_last ? takes : takes / 2, takes);
+		sim_push(w, acts_at, SIM_EV_FENCE_HIT, n->index, node_id, 0);
+	}
+	if (victim)
+		sim_check_fence_command(w, n, victim, acts_at);
 	sim_push(w, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
 }
 

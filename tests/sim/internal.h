@@ -290,6 +290,13 @@ void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
 void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n); /* after each tick */
 
+/* check_mutual_fencing.c */
+/** Update sim_node.alone_at. Call this before each tick. */
+void sim_separation_track(const struct sim_world *w, struct sim_node *n);
+/** `by` sends a command to the victim's device, which cuts the power at `acts_at`, or never if 0. */
+void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
+			     const struct sim_node *victim, uint64_t acts_at);
+
 /* check_outdated.c */
 /** Call this when the corosync of `n` has reported a view. */
 void sim_last_quorate_reported(struct sim_world *w, struct sim_node *n);

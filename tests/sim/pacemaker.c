@@ -16,6 +16,8 @@ static qd_mask unclean_nodes(const struct sim_node *n)
 
 static void operation_start(struct sim_world *w, struct sim_node *n)
 {
+	const bool cuts_power = n->pacemaker.device_works && !w->setup.fabric_fencing;
+
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *other = &w->node[i];
 
@@ -24,6 +26,8 @@ static void operation_start(struct sim_world *w, struct sim_node *n)
 	}
 	sim_trace_add(w, n->id, "Pacemaker fences the nodes %llx", unclean_nodes(n), 0, 0);
 	n->pacemaker.ends = w->now + 1000 * (uint64_t)n->pacemaker.operation_ms;
+	for_each_node (id, unclean_nodes(n))
+		sim_check_fence_command(w, n, sim_by_id(w, id), cuts_power ? n->pacemaker.ends : 0);
 }
 
 static void operation_end(struct sim_world *w, struct sim_node *n)

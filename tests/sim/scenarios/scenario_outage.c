@@ -115,7 +115,7 @@ SCENARIO(survivor_of_a_pair_has_no_vote_without_the_disk_until_its_fencing_is_fi
 	outage(w, 2);
 	w->setup.fence_ok_per_mille = 0;
 	sim_power_off(w, &w->node[1], "dies");
-	sim_stage_pass(w, 20 * SECOND);
+	sim_stage_pass(w, 30 * SECOND);
 	EXPECT(fence_count(w) > 1 && none_is_quorate(w, 1), "a failed fencing gives the vote");
 
 	w->setup.fence_ok_per_mille = w->setup.second_hand_per_mille = 1000;

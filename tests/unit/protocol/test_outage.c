@@ -6,6 +6,7 @@
 
 enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any wait */
 enum { FENCE_DELAY = 5000, PROBE_PERIOD = 5000, FOREVER = 600000 };
+enum { ROUND = FENCE_DELAY + TOKEN / 2 };
 
 #define self()	    (m.s.params.node_id)
 #define others()    (m.s.params.nodes & ~qd_bit(self()))
@@ -85,9 +86,12 @@ static void members_are(qd_mask members)
 	membership_changes(cs->ring.seq + 1, members);
 }
 
+static uint64_t alone_ms; /* when is_alone() was last called */
+
 static void is_alone(void)
 {
 	members_are(qd_bit(self()));
+	alone_ms = m.in.now_ms;
 }
 
 static void nodes_die(qd_mask nodes)
@@ -144,15 +148,21 @@ static uint64_t time_until_fencing_ms(bool answers)
 	return m.fences ? m.tick_ms - start_ms : UINT64_MAX;
 }
 
-/* The probe, its answer and the end of the delay each take up to one tick. */
-#define fences_after(answers, ms) \
-	is_between(time_until_fencing_ms(answers), (ms), (ms) + 3 * INTERVAL)
+/* The node must begin to fence at the first tick of this round of the race. */
+static void fences_in_round(uint64_t round)
+{
+	const uint64_t start_ms = alone_ms + m.s.params.post_fail_ms + round * ROUND;
+
+	assert_int_not_equal(time_until_fencing_ms(/* answers */ true), UINT64_MAX);
+	is_between(m.in.now_ms, start_ms, start_ms + INTERVAL);
+}
+
 #define never_fences() is(time_until_fencing_ms(/* answers */ true), UINT64_MAX)
 
 static void is_fencing(void)
 {
 	race();
-	fences_after(true, TOKEN / 2);
+	fences_in_round(1);
 }
 
 static void fencing_succeeds(uint32_t id, bool first_hand)
@@ -279,7 +289,7 @@ CASE(first_hand_fencing_gives_the_vote, has_won, assert_vote(1, QD_REASON_OUTAGE
 TEST(fencing_that_is_not_first_hand_is_repeated, is_fencing)
 {
 	fencing_succeeds(2, /* first_hand */ false);
-	fences_after(true, 1000 + TOKEN / 2);
+	fences_in_round(3);
 	is(m.vote.vote.cast, false);
 	fencing_succeeds(2, /* first_hand */ true);
 	assert_vote(1, QD_REASON_OUTAGE);
@@ -322,7 +332,7 @@ TEST(peer_that_has_rejoined_must_be_fenced_again, has_won)
 	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_ALLOWED);
 	is_alone();
 	is(m.vote.vote.cast, false);
-	fences_after(true, TOKEN / 2);
+	fences_in_round(1);
 }
 
 CASE(winner_keeps_the_vote_when_the_disk_returns, has_won, reset_record(), cycles(LONG),
@@ -330,10 +340,9 @@ CASE(winner_keeps_the_vote_when_the_disk_returns, has_won, reset_record(), cycle
 
 /* ---- The race of a pair ---- */
 
-CASE(lower_id_fences_half_a_token_after_the_answer, is_fencing, is(m.fenced, 2),
+CASE(lower_id_leaves_one_round_to_a_peer_with_the_disk, is_fencing, is(m.fenced, 2),
      is(m.logged[QD_LOGMSG_OUTAGE_RACE], 1), is(probes(), 1))
-CASE(higher_id_fences_one_delay_later, NULL, outage_as(2, 2), is_alone(),
-     fences_after(true, TOKEN / 2 + FENCE_DELAY))
+CASE(higher_id_fences_one_round_later, NULL, outage_as(2, 2), is_alone(), fences_in_round(2))
 
 static void loses_the_disk_alone(uint32_t self_id)
 {
@@ -342,17 +351,28 @@ static void loses_the_disk_alone(uint32_t self_id)
 	ticks_without_disk(LONG);
 }
 
-CASE(lower_id_goes_last_if_the_peer_has_kept_the_disk, NULL, loses_the_disk_alone(1), is_alone(),
-     fences_after(true, TOKEN / 2 + 2 * FENCE_DELAY))
-CASE(higher_id_keeps_its_turn_if_the_peer_has_kept_the_disk, NULL, loses_the_disk_alone(2),
-     is_alone(), fences_after(true, TOKEN / 2 + FENCE_DELAY))
-CASE(lower_id_goes_first_again_once_the_peer_has_lost_the_disk_too, NULL, loses_the_disk_alone(1),
-     disk_fails_for_all(), is_alone(), fences_after(true, TOKEN / 2))
+CASE(rounds_begin_after_post_fail_delay, race, m.s.params.post_fail_ms = 4000, fences_in_round(1))
+CASE(node_that_loses_the_disk_later_leaves_its_peer_a_whole_round, pair, is_alone(),
+     cycles(TOKEN / INTERVAL), fences_in_round(3))
+CASE(node_that_has_missed_its_round_waits_for_its_next_one, race, ticks_without_disk(1),
+     m.in.probe.device_answered_id = probes(), ticks_without_disk(1), m.tick_ms += ROUND + TOKEN,
+     fences_in_round(3))
+
+TEST(node_that_regains_the_disk_takes_over_only_in_its_round)
+{
+	outage_as(2, 2);
+	is_alone();
+	reset_record();
+	cycles(2 * ROUND / INTERVAL - 1);
+	is(m.fences + m.votes[1], 0);
+	cycles(4);
+	is(m.fences, 1);
+}
 
 CASE(silent_device_is_probed_periodically, race, ticks_without_disk(3 * PROBE_PERIOD / INTERVAL),
      is(probes(), 3), is(m.fences, 0))
 CASE(late_answer_gives_corosync_the_time_to_merge, race, ticks_without_disk(TOKEN / INTERVAL),
-     fences_after(true, TOKEN / 2 + TOKEN + CONSENSUS))
+     fences_in_round(3))
 CASE(silent_device_gets_no_request, race,
      is(time_until_fencing_ms(/* answers */ false), UINT64_MAX))
 
@@ -371,8 +391,7 @@ CASE(race_ends_when_the_peer_returns, race_is_called_off, is(m.fences, 0), never
 CASE(answer_from_an_earlier_race_does_not_count, race_is_called_off, ticks_without_disk(1),
      is_alone(), ticks_without_disk(LONG), is(m.fences, 0))
 CASE(race_begins_again_after_a_failed_attempt, is_fencing,
-     fencing_ends(2, m.fenced_incarnation, QD_FENCE_FAILED), fences_after(true, 1000 + TOKEN / 2),
-     is(probes(), 2))
+     fencing_ends(2, m.fenced_incarnation, QD_FENCE_FAILED), fences_in_round(3), is(probes(), 2))
 CASE(race_needs_a_fencer, race, m.in.fencing.fencer = QD_FENCER_STOPPED, never_fences(),
      is(m.vote.vote.cast, false))
 CASE(race_needs_a_fencer_that_works_without_quorum, race,
@@ -394,7 +413,7 @@ static void boots_alone_without_disk(void)
 CASE(peer_that_was_never_a_member_is_not_fenced, boots_alone_without_disk, never_fences(),
      assert_vote(0, QD_REASON_OUTAGE_BLOCKED), is(m.logged[QD_LOGMSG_OUTAGE_WAITS], 1))
 CASE(node_that_has_never_read_the_disk_can_win_the_race, boots_alone_without_disk, members_are(3),
-     is_alone(), fences_after(true, TOKEN / 2), fencing_succeeds(2, /* first_hand */ true),
+     is_alone(), fences_in_round(1), fencing_succeeds(2, /* first_hand */ true),
      assert_vote(1, QD_REASON_OUTAGE))
 CASE(node_that_has_never_read_the_disk_stops_at_once, boots_alone_without_disk,
      event(QD_INPUT_STOP, 60), ticks_without_disk(3), is(m.exit, 0))

@@ -372,11 +372,9 @@ static void pair_serves_on_n1(void)
 {
 	ready(2);
 	cluster->nodes.serving = N1;
-	snapshot.delays = (struct check_delays){ .node_ms = 6600,
-						 .partition_ms = 7800,
-						 .race_ms = 6500,
-						 .yield_ms = 5000,
-						 .path_ms = UINT64_MAX };
+	snapshot.delays = (struct check_delays){
+		.node_ms = 6600, .partition_ms = 7800, .race_ms = 6500, .path_ms = UINT64_MAX
+	};
 }
 
 static void pair_on_one_interface(void)
@@ -410,10 +408,6 @@ CASE(peer_without_the_disk_takes_over_after_fencing, pair_serves_on_n1,
      has(reply, "\"n2 " PAUSE "; services down about 14 s\""),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes\""),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes, n2 loses it\""))
-CASE(lower_id_without_the_disk_waits_longer_to_fence, pair_serves_on_n1,
-     snapshot.node_id = snapshot.master = 2, cluster->nodes.serving = N2,
-     snapshot.corosync.disk_failed = N1, expect(SURVIVES, ALL),
-     has(reply, "\"n1 " PAUSE "; services down about 19 s\""))
 CASE(peer_without_the_disk_needs_outage_mode_to_take_over, pair_serves_on_n1,
      snapshot.corosync.disk_failed = N2, snapshot.outage.possible = false,
      expect(FAILS, "node disk network "))

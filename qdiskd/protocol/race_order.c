@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Keeps the two nodes of a pair from fencing each other when one of them lacks the disk.
+ *
+ * A fence device acts even if the requester has died, so two requests must be fence_delay apart. The
+ * only moment that both nodes know is that at which corosync separated them. They divide the time
+ * since then into rounds, and a node may begin to fence only at the start of a round of its own:
+ *
+ *     round      0             1          2           3          ...
+ *     default    0 s           6.5 s      13 s        19.5 s
+ *     owner      has the disk  lower ID   higher ID   lower ID
+ *
+ * A round is half a token timeout longer than fence_delay. One half of that margin is the time in which
+ * the owner may begin, and the other allows for the nodes noticing the separation at different times.
+ *
+ * A node that has watched its peer fall silent on the disk needs no round, so that an ordinary failover
+ * is never delayed. Its peer stays out of its way instead. See qdisk-protocol(7), "Outage mode". */
+#include "internal.h"
+
+/* Return when round 0 begins. */
+static uint64_t origin_ms(const struct qd_state *s)
+{
+	return s->outage.alone_since_ms + s->params.post_fail_ms;
+}
+
+/* Return the first time from `from_ms` on at which this node may begin to fence. */
+static uint64_t next_chance_ms(const struct qd_state *s, uint64_t from_ms)
+{
+	const uint64_t round_ms = qd_race_round_ms(&s->params);
+	const uint64_t cycle_ms =
+		s->params.timings.interval_ms + (disk_is_lost(s) ? 0 : s->cycle.slow_ms);
+	const uint64_t open_ms =
+		s->params.token_ms / 4 > cycle_ms ? s->params.token_ms / 4 : cycle_ms;
+	const bool lower = s->params.node_id == qd_lowest(s->params.nodes);
+	uint64_t start_ms = origin_ms(s) + (lower ? 1 : 2) * round_ms;
+
+	if (from_ms <= origin_ms(s) + open_ms)
+		return from_ms;
+	if (from_ms > start_ms)
+		start_ms += (from_ms - start_ms) / (2 * round_ms) * 2 * round_ms;
+	if (from_ms > start_ms + open_ms)
+		start_ms += 2 * round_ms;
+	return start_ms > from_ms ? start_ms : from_ms;
+}
+
+/* Return the time from which a peer that has kept the disk gets one round to fence this node.
+ *
+ * The peer needs eviction_timeout for its verdict, and a cycle each for this node's last write to land,
+ * to read it and to act. If that is too late for round 0, the peer may have to win an election too,
+ * which takes less than heartbeat_timeout. */
+static uint64_t peer_fences_by_ms(const struct qd_state *s)
+{
+	const uint64_t verdict_ms = s->liveness.last_write_ms + s->enforced.eviction_timeout_ms +
+				    3 * (s->params.timings.interval_ms + s->cycle.slow_ms);
+
+	if (verdict_ms <= s->outage.alone_since_ms + s->params.token_ms / 2)
+		return origin_ms(s);
+	return verdict_ms + s->enforced.heartbeat_timeout_ms + s->params.post_fail_ms;
+}
+
+uint64_t race_chance_ms(const struct qd_state *s, uint64_t from_ms)
+{
+	const uint64_t first_ms = peer_fences_by_ms(s) + qd_race_round_ms(&s->params);
+
+	return next_chance_ms(s, from_ms > first_ms ? from_ms : first_ms);
+}
+
+/* Return true if the peer of a pair may be racing, and this node's round is not open. */
+static bool round_is_closed(const struct qd_state *s, uint64_t now_ms)
+{
+	if (qd_count(peers(s)) != 1 || !qd_outage_mode_possible(s) || !s->outage.alone_since_ms)
+		return false;
+	if (peers(s) & (s->cs.members | s->guard.outage.stopped))
+		return false;
+	return next_chance_ms(s, now_ms) > now_ms;
+}
+
+/* The first heartbeats that a node finds after an outage may be old, so they do not count. */
+bool race_holds_back(const struct qd_state *s, uint64_t now_ms)
+{
+	return round_is_closed(s, now_ms) && s->outage.hindered_ms &&
+	       s->outage.hindered_ms + s->enforced.heartbeat_timeout_ms >
+		       peer_of(s, qd_lowest(peers(s)))->heartbeat_after_ms;
+}
+
+bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
+{
+	if (qd_is_majority(qd_outage_blockers(s), s->params.nodes))
+		return now_ms < s->guard.membership.since_ms + qd_cluster_vote_expiry_wait_ms(s);
+
+	/* The peer leaves time for only one attempt. */
+	if (round_is_closed(s, now_ms) && peer_of(s, qd_lowest(peers(s)))->fence_attempts)
+		return true;
+	return race_holds_back(s, now_ms);
+}
+
+void race_order_update(struct qd_state *s, uint64_t now_ms)
+{
+	if (s->cs.members != qd_bit(s->params.node_id))
+		s->outage.alone_since_ms = 0;
+	else if (!s->outage.alone_since_ms)
+		s->outage.alone_since_ms = now_ms;
+	if (s->self.heartbeat_lapsed || qd_fencing_suspended(s, now_ms))
+		s->outage.hindered_ms = now_ms;
+}

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The property no-mutual-fencing of qdisk-safety(7).
+ *
+ * A fence device carries out a command even if the requester has lost its power meanwhile. Two nodes
+ * therefore fence each other as soon as one sends a command while the other's is under way. */
+#include "sim.h"
+
+void sim_separation_track(const struct sim_world *w, struct sim_node *n)
+{
+	const uint64_t last_tick = w->now - 1000 * (uint64_t)n->d.params.timings.interval_ms;
+
+	if (!n->co.up || n->co.members != qd_bit(n->id) || !n->cs_thread.cs.connected)
+		n->alone_at = 0;
+	else if (!n->alone_at)
+		n->alone_at = n->co.ring_at > last_tick ? n->co.ring_at : w->now;
+}
+
+/* Return true if the nodes cannot agree on the rounds, which breaks the assumption timely-fencing. They
+ * have learned of their separation at different times, or their clocks have drifted apart since. */
+static bool rounds_differ(const struct sim_world *w, const struct sim_command *a,
+			  const struct sim_command *b)
+{
+	const uint64_t early = a->alone_at < b->alone_at ? a->alone_at : b->alone_at;
+	const uint64_t late = a->alone_at < b->alone_at ? b->alone_at : a->alone_at;
+	const uint64_t drift = w->now - early - sim_drifted(w, w->now - early);
+
+	return late && late - early + drift > 1000 * (uint64_t)w->setup.token_ms / 4;
+}
+
+void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
+			     const struct sim_node *victim, uint64_t acts_at)
+{
+	const struct sim_command *first = &victim->command[by->index];
+	struct sim_command *second = &by->command[victim->index];
+
+	sim_separation_track(w, by);
+	*second = (struct sim_command){ .sent_at = w->now,
+					.acts_at = acts_at,
+					.alone_at = by->alone_at };
+	if (!acts_at || first->acts_at <= w->now)
+		return;
+
+	/* The first device has had its time, and breaks the assumption timely-fencing. */
+	if (w->now - first->sent_at >= sim_drifted(w, 1000 * (uint64_t)by->d.params.fence_delay_ms))
+		return;
+	if (qd_count(by->d.params.nodes) == 2 && rounds_differ(w, first, second))
+		return;
+	sim_fail(w, "no-mutual-fencing", by->id, "fences a node that is fencing it");
+}
