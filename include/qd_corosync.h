@@ -23,6 +23,8 @@
  */
 struct qd_corosync {
 	bool connected; /* the daemon has a connection to corosync */
+	uint32_t
+		instance; /* tells corosync's processes apart: the process ID, or 0 if it is unknown */
 	/* There is no connection, and the corosync process is known to have exited. Only this
 	 * proves that it no longer reports quorum to its clients. */
 	bool process_exited;

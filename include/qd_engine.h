@@ -157,7 +157,8 @@ struct qd_engine {
 	uint32_t restart_digests[QD_NODE_MAX];
 	/* Passed to every step; see qd_engine_set_fencing(). */
 	struct qd_fencing_input fencing;
-	_Atomic uint64_t *memory; /* see qd_engine_set_memory(); NULL if there is none */
+	/* See qd_engine_set_memory(). Both are NULL if there is no such memory. */
+	_Atomic uint64_t *guard_memory, *startup_memory;
 
 	/* The current cycle. */
 	enum qd_engine_phase phase;
@@ -242,12 +243,14 @@ void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
 void qd_engine_set_booted(struct qd_engine *engine, bool booted);
 
 /**
- * Take over what the previous daemon has left in `memory`, and keep qd_memory() there from now
+ * Take over what the previous daemon has left in two words, and keep qd_memory() there from now
  * on. Call this before the first tick.
  *
- * @param memory  must outlive the daemon, and be 0 after each boot; the caller keeps ownership
+ * @param guard, startup  one word each, which must outlive the daemon and be 0 after each boot; the
+ *                        caller keeps ownership
  */
-void qd_engine_set_memory(struct qd_engine *engine, _Atomic uint64_t *memory);
+void qd_engine_set_memory(struct qd_engine *engine, _Atomic uint64_t *guard,
+			  _Atomic uint64_t *startup);
 
 /**
  * Pass on the ring ID that the previous daemon has last recorded, after a restart for a new
@@ -372,8 +375,8 @@ void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pil
 void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds);
 
 /**
- * Let this partition start although its data may be outdated. That holds until this node reboots. The
- * caller must have obtained the administrator's confirmation.
+ * Let this partition start although its data may be outdated. That holds until qdiskd or corosync
+ * restarts. The caller must have obtained the administrator's confirmation.
  */
 void qd_engine_accept_outdated(struct qd_engine *engine);
 

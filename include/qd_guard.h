@@ -154,7 +154,6 @@ struct qd_guard {
 		/* The peer of a pair if it has stopped, and this node has not released a later
 		 * daemon of it; otherwise 0. */
 		qd_mask stopped;
-		bool joined; /* the peer of a pair has been a member since this node booted */
 		/* This daemon has submitted a shutdown record that its peer may take for such news.
 		 * No cast passes from then on. */
 		bool left_peer;

@@ -275,5 +275,5 @@ REASON(TURN_OVER, "this partition has not fenced the other one in time")
 /* The guard's grant from outage mode applies, while this node has the disk. */
 REASON(UNCONTESTED, "this partition is a majority of the nodes, or the only other node has stopped")
 /* See qdiskd/protocol/outdated.c. */
-REASON(OUTDATED, "a missing node may have newer data; start it, or see 'qdisk-tool status'")
+REASON(STARTUP_WAIT, "waiting for a missing node; start it, or see 'qdisk-tool status'")
 #endif

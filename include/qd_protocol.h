@@ -107,10 +107,18 @@ enum qd_pacemaker_fencing {
 	QD_PACEMAKER_SUSPENDS, /* it is in maintenance, or has fencing disabled */
 };
 
+/** What would become of the absent nodes if a starting partition did not wait for them. */
+enum qd_startup_fencing {
+	QD_STARTUP_FENCES,	    /* qdiskd or Pacemaker may fence them */
+	QD_STARTUP_FORBIDS_FENCING, /* the same, although the CIB has or may have startup-fencing=false */
+	QD_STARTUP_NOTHING_FENCES, /* neither cluster.conf nor the CIB provides fencing */
+};
+
 /** What the daemon has learned about fencing from outside the protocol. */
 struct qd_fencing_input {
 	enum qd_pacemaker_fencing pacemaker;
 	enum qd_fencer fencer;
+	enum qd_startup_fencing startup;
 	/* A success of Pacemaker's fencing does not prove that the victim has stopped, so outage mode is
 	 * not used. Storage fencing leaves the victim running, and sbd, a watchdog or a poison pill rely
 	 * on its loss of quorum or of the disk. */
@@ -317,18 +325,21 @@ void qd_step_enforce(struct qd_state *state, const struct qd_input *in, struct q
  */
 bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 
-/**
- * Return what the next daemon must know if it starts before this node has rebooted: the value of
- * qd_guard_memory(), and whether this node has been quorate since it booted.
- */
-uint64_t qd_memory(const struct qd_state *state);
+/** What the next daemon must know if it starts before this node has rebooted. */
+struct qd_memory {
+	uint64_t guard;	  /* see qd_guard_memory() */
+	uint64_t startup; /* what the corosync process has reached; see qd_state.outdated */
+};
+
+/** Return what the next daemon must know. Each of the two words is valid without the other. */
+struct qd_memory qd_memory(const struct qd_state *state);
 
 /**
  * Take over the previous daemon's knowledge. Call this before the first step.
  *
- * @param memory  the last result of qd_memory(), or 0 after a boot
+ * @param memory  the last result of qd_memory(), or all zero after a boot
  */
-void qd_recall(struct qd_state *state, uint64_t memory);
+void qd_recall(struct qd_state *state, struct qd_memory memory);
 
 /* ---- Disk outages: qdisk-protocol(7), "Outage mode" ---- */
 
@@ -498,7 +509,7 @@ uint32_t qd_peer_silent_intervals(const struct qd_state *state, uint32_t node_id
  *  - fencing the peer has failed, or has only cut it off from shared storage;
  *  - the peer is not a member, and has neither shut down nor been fenced;
  *  - the peer may be quorate in outage mode, or this node needs first-hand news of it;
- *  - the peer may have newer data than this partition;
+ *  - this partition is starting, and waits for the peer;
  *  - the peer is not a member, and its slot has never been readable; or
  *  - the quorum disk is fresh, and the peer has never written to it.
  *

@@ -71,15 +71,15 @@ static void cs_pid_fd_set(struct cs *cs, int pid_fd)
 		(void)close(old); /* an error does not matter: a pidfd has no data */
 }
 
-/* Open a pidfd for the corosync process at the other end of a connection. Return -1 on failure. */
-static int cs_pid_fd_open(int fd)
+/* Return the ID of the corosync process at the other end of a connection, or 0 on failure. */
+static uint32_t cs_pid_of(int fd)
 {
 	struct ucred peer = { .pid = 0 };
 	socklen_t len = sizeof(peer);
 
 	if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) < 0 || peer.pid <= 0)
-		return -1;
-	return pidfd_of(peer.pid);
+		return 0;
+	return (uint32_t)peer.pid;
 }
 
 /*
@@ -156,8 +156,10 @@ static void cs_connect(struct cs *cs)
 		   cs_watch(cs, cs->cmap.fd, CS_EV_CMAP, EPOLLIN) < 0;
 	if (cs->lost)
 		return;
+	cs->now.instance = cs_pid_of(cs->votequorum_fd);
+
 	/* The connection works without a pidfd, but corosync's exit cannot be confirmed then. */
-	cs_pid_fd_set(cs, cs_pid_fd_open(cs->votequorum_fd));
+	cs_pid_fd_set(cs, cs->now.instance ? pidfd_of((pid_t)cs->now.instance) : -1);
 	if (cs->pid_fd >= 0)
 		(void)cs_watch(cs, cs->pid_fd, CS_EV_ENDED, EPOLLIN | EPOLLONESHOT);
 	cs->now.process_exited = false;

@@ -419,8 +419,7 @@ static size_t reply_outdated(const struct request *q)
 {
 	char names[512] = "";
 
-	qd_node_list_add(names, sizeof(names), &q->d->cs_config,
-			 q->d->engine.state.outdated.awaited);
+	qd_node_list_add(names, sizeof(names), &q->d->cs_config, q->d->engine.state.outdated.newer);
 	return reply(q, "outdated", names);
 }
 
@@ -469,7 +468,7 @@ static size_t on_fence_ack(const struct request *q)
 			       daemon_node_name(q->d, s->master));
 		return reply(q, "refused", reason);
 	}
-	if (qd_has(s->outdated.awaited, q->id)) {
+	if (qd_has(s->outdated.newer, q->id)) {
 		if (strcmp(q->rest, " discard") != 0)
 			return reply_outdated(q);
 		outdated_accept(q);

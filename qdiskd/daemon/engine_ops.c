@@ -276,10 +276,12 @@ static int parts_watch(struct daemon *d)
 
 int engine_ops_open(struct daemon *d)
 {
-	_Atomic uint64_t *memory = NULL; /* stays mapped until the process ends */
+	_Atomic uint64_t *guard = NULL, *startup = NULL; /* mapped until the process ends */
 	bool booted;
-	int rc = file_map_word(RUN_DIR "/memory", &memory);
+	int rc = file_map_word(RUN_DIR "/memory", &guard);
 
+	if (rc == 0)
+		rc = file_map_word(RUN_DIR "/startup", &startup);
 	if (rc == 0)
 		rc = parts_open(d);
 	if (rc == 0)
@@ -314,8 +316,8 @@ int engine_ops_open(struct daemon *d)
 		       d->disk.device.sector_size, qd_label_capacity(&d->disk.label));
 	booted = instance_first_since_boot(HAS_RUN_FILE);
 	qd_engine_set_booted(&d->engine, booted);
-	if (memory)
-		qd_engine_set_memory(&d->engine, memory);
+	if (guard && startup)
+		qd_engine_set_memory(&d->engine, guard, startup);
 	pacemaker_watch_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);

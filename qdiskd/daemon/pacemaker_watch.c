@@ -81,7 +81,11 @@ void pacemaker_watch_begin(struct daemon *d)
 	w->outdated = w->on_proxmox = host_is_proxmox();
 	if (access(CIB_FILE, F_OK) != 0)
 		return;
-	w->survey.state = SURVEY_PENDING;
+
+	/* Until a survey has succeeded, a starting partition must assume the worst of that file. */
+	w->survey = (struct survey){ .state = SURVEY_PENDING,
+				     .would_fence = true,
+				     .no_startup_fencing = true };
 	change_record(w, w->survey_ms);
 }
 
@@ -189,6 +193,27 @@ static enum qd_pacemaker_fencing fencing_of(const struct survey *survey)
 	return survey->state == SURVEY_RUNNING ? QD_PACEMAKER_FENCES : QD_PACEMAKER_ABSENT;
 }
 
+/* Return true if qdiskd fences some peer with the methods of cluster.conf. */
+static bool has_fence_methods(const struct daemon *d)
+{
+	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
+		if (qd_config_fences_with_methods(&d->config, id))
+			return true;
+	}
+	return false;
+}
+
+/* A Pacemaker that is stopped or in maintenance mode fences the absent nodes as soon as that ends, so
+ * only the configuration counts. */
+static enum qd_startup_fencing startup_fencing_of(const struct daemon *d)
+{
+	const struct survey *survey = &d->pacemaker.survey;
+
+	if (!survey->would_fence && !has_fence_methods(d) && !d->params.poison_pill)
+		return QD_STARTUP_NOTHING_FENCES;
+	return survey->no_startup_fencing ? QD_STARTUP_FORBIDS_FENCING : QD_STARTUP_FENCES;
+}
+
 /* The state of Pacemaker limits fencing only if this node has no means of its own. */
 static enum qd_fencer fencer_of(const struct daemon *d)
 {
@@ -196,10 +221,8 @@ static enum qd_fencer fencer_of(const struct daemon *d)
 
 	if (d->config.fence != QD_FENCE_AUTO && d->config.fence != QD_FENCE_PACEMAKER)
 		return QD_FENCER_READY;
-	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
-		if (qd_config_fences_with_methods(&d->config, id))
-			return QD_FENCER_READY;
-	}
+	if (has_fence_methods(d))
+		return QD_FENCER_READY;
 	if (survey->state == SURVEY_STOPPED)
 		return QD_FENCER_STOPPED;
 	return survey->needs_quorum || survey->state == SURVEY_PENDING ? QD_FENCER_NEEDS_QUORUM
@@ -246,6 +269,7 @@ void pacemaker_watch_tick(struct daemon *d)
 	qd_engine_set_fencing(&d->engine, (struct qd_fencing_input){
 						  .pacemaker = fencing_of(&w->survey),
 						  .fencer = fencer_of(d),
+						  .startup = startup_fencing_of(d),
 						  .may_leave_running = w->survey.may_leave_running,
 						  .freezes = w->survey.cluster.freezes,
 						  .guests = w->survey.guests,

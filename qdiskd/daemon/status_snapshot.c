@@ -125,9 +125,13 @@ static qd_mask unreadable_slots(const struct qd_state *state)
 static struct status_outdated outdated_of(const struct qd_state *state)
 {
 	const bool settled = state->role != QD_STATE_INIT || qd_runs_without_disk(state);
-	struct status_outdated o = { .awaited = settled ? state->outdated.awaited : 0 };
+	struct status_outdated o = { .awaited = state->outdated.awaited,
+				     .unlimited = state->outdated.unlimited,
+				     .newer = state->outdated.newer };
 
-	for_each_node (id, o.awaited & state->outdated.newest.members) {
+	if (!settled)
+		return (struct status_outdated){ 0 };
+	for_each_node (id, o.newer & state->outdated.newest.members) {
 		const struct qd_peer *m = &state->peer[id - 1];
 
 		if (m->readable && m->block.writer_id == id && m->block.wall_s > o.last_wall_s) {

@@ -164,8 +164,12 @@ static void engine_step(struct qd_engine *e, const struct qd_input *in)
 		e->ops->step(e->ops->ctx, &e->state, in, &e->out);
 	else
 		qd_step(&e->state, in, &e->out);
-	if (e->memory)
-		*e->memory = qd_memory(&e->state);
+	if (e->guard_memory) {
+		const struct qd_memory memory = qd_memory(&e->state);
+
+		*e->guard_memory = memory.guard;
+		*e->startup_memory = memory.startup;
+	}
 	if (e->state.self.incarnation == e->next_incarnation)
 		e->next_incarnation = e->ops->random(e->ops->ctx);
 	for (uint32_t i = 0; i < e->out.count && !e->ended; i++)
@@ -484,10 +488,11 @@ void qd_engine_set_booted(struct qd_engine *e, bool booted)
 	e->state.booted = booted;
 }
 
-void qd_engine_set_memory(struct qd_engine *e, _Atomic uint64_t *memory)
+void qd_engine_set_memory(struct qd_engine *e, _Atomic uint64_t *guard, _Atomic uint64_t *startup)
 {
-	e->memory = memory;
-	qd_recall(&e->state, *memory);
+	e->guard_memory = guard;
+	e->startup_memory = startup;
+	qd_recall(&e->state, (struct qd_memory){ .guard = *guard, .startup = *startup });
 }
 
 void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)

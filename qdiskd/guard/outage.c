@@ -8,7 +8,6 @@
 #include "internal.h"
 
 /* The layout of the value that qd_guard_memory() returns. */
-#define MEMORY_JOINED	  1u
 #define MEMORY_RELEASED	  2u
 #define MEMORY_STOPPED	  4u
 #define MEMORY_PEER_SHIFT 3u
@@ -161,7 +160,7 @@ static void shutdowns_apply(struct qd_guard *g, const struct qd_params *p, qd_ma
 uint64_t qd_guard_memory(const struct qd_guard *g, const struct qd_params *p)
 {
 	const uint32_t id = pair_peer(p);
-	uint64_t memory = id << MEMORY_PEER_SHIFT | (g->outage.joined ? MEMORY_JOINED : 0);
+	const uint64_t memory = id << MEMORY_PEER_SHIFT;
 
 	if (!g->cs.connected || qd_has(g->cs.members, id) || g->outage.left_peer)
 		return memory;
@@ -175,7 +174,6 @@ void qd_guard_recall(struct qd_guard *g, const struct qd_params *p, uint64_t mem
 {
 	if ((memory >> MEMORY_PEER_SHIFT & MEMORY_PEER_MASK) != pair_peer(p))
 		return;
-	g->outage.joined = (memory & MEMORY_JOINED) != 0;
 	g->outage.inherited = memory;
 }
 
@@ -231,7 +229,6 @@ void guard_outage_observe_corosync(struct qd_guard *g, const struct qd_params *p
 	}
 	shutdowns_apply(g, p, cs->left);
 	memory_apply(g, p, cs);
-	g->outage.joined = g->outage.joined || qd_has(cs->members, pair_peer(p));
 }
 
 /* Return true if, by the last read, a majority of this node's list of nodes overlaps every view in

@@ -82,7 +82,7 @@ static void describe_wait(json_object *status, char *text)
 	for (size_t n = 0; n < reply_count(problems); n++) {
 		json_object *problem = json_object_array_get_idx(problems, n);
 
-		if (strcmp(reply_string(problem, "name"), "outdated") == 0)
+		if (strcmp(reply_string(problem, "name"), "startup-wait") == 0)
 			ADD(" It has no quorum because %s.", reply_string(problem, "text"));
 	}
 }

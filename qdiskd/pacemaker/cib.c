@@ -176,6 +176,7 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 
 	cib->fencing_disabled = may_be(options, "stonith-enabled fencing-enabled", FALSE_WORDS);
 	cib->maintenance_mode = may_be(options, "maintenance-mode", TRUE_WORDS);
+	cib->no_startup_fencing = may_be(options, "startup-fencing", FALSE_WORDS);
 	cib->action_off = may_be(options, "stonith-action fencing-action", "off poweroff");
 	cib->policy = policy_read(options);
 	cib->has_dlm = has_dlm(clusterconf_child(top, "resources"));

@@ -73,7 +73,8 @@ enum cib_policy {
 struct cib {
 	bool fencing_disabled; /* stonith-enabled or fencing-enabled is false */
 	bool maintenance_mode;
-	bool action_off; /* stonith-action or fencing-action is "off" or "poweroff" */
+	bool no_startup_fencing; /* startup-fencing is false */
+	bool action_off;	 /* stonith-action or fencing-action is "off" or "poweroff" */
 	enum cib_policy policy;
 	bool has_dlm;	      /* a resource runs DLM or needs it, so the policy must be freeze */
 	bool have_watchdog;   /* sbd is in use */

@@ -30,8 +30,12 @@ struct survey {
 	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
 	bool may_only_isolate;	/* so is cib_fencing_may_only_isolate() */
 	bool has_dlm;		/* a resource in the CIB file runs DLM or needs it */
-	bool device_delayed;	/* a fence device in the CIB file has a delay */
-	bool priority_delayed;	/* the CIB file has a priority-fencing-delay */
+	/* Pacemaker has fencing enabled and a means of fencing, or will have when it starts. This and
+	 * the next flag are also true if the CIB file cannot be read. */
+	bool would_fence;
+	bool no_startup_fencing; /* the CIB file has startup-fencing=false */
+	bool device_delayed;	 /* a fence device in the CIB file has a delay */
+	bool priority_delayed;	 /* the CIB file has a priority-fencing-delay */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other

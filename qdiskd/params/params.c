@@ -643,6 +643,16 @@ static void check_fencing(struct resolver *l)
 			"watchdog keeps running during a pause");
 }
 
+/* Servers can take minutes to boot. CMAN's qdiskd did not wait for them. */
+static void resolve_startup_fence_delay(const struct qd_config *c, struct qd_params *p)
+{
+	const uint32_t five_minutes_ms = 300000;
+	const bool like_cman = !c->corosync_conf_only && !p->outage_mode;
+
+	p->startup_fence_delay_ms =
+		or_default(c->startup_fence_delay_ms, like_cman ? 0 : five_minutes_ms);
+}
+
 /* The HA manager of Proxmox VE fences with the first watchdog, which watchdog-mux holds. */
 static void check_proxmox_fencing(struct resolver *l)
 {
@@ -731,6 +741,7 @@ bool resolve_all(struct resolver *l)
 	timing_step(l, resolve_timeouts);
 	resolve_votes(l);
 	resolve_outage_mode(l);
+	resolve_startup_fence_delay(l->config, l->params);
 	resolve_device(l);
 	resolve_master_wins(l);
 	timing_step(l, check_token);

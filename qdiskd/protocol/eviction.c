@@ -242,14 +242,6 @@ void notices_written(struct qd_state *s)
 		eviction_record_notice(peer_mut(s, id), /* fenced */ false);
 }
 
-/* Return true if the cluster may have recovered the peer's services because of a fencing operation. */
-static bool reported_as_fenced(const struct qd_peer *m)
-{
-	if (m->notice_reports_fencing)
-		return true;
-	return peer_fenced(m) || peer_fabric_fenced(m) || m->survived_fencing;
-}
-
 struct qd_eviction_notice qd_peer_notice(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
@@ -261,6 +253,6 @@ struct qd_eviction_notice qd_peer_notice(const struct qd_state *s, uint32_t id)
 		.wall_s = m->evicted_wall_s,
 		.fenced = peer_fenced(m),
 		.fenced_seq = peer_fenced(m) ? qd_block_heartbeat_seq(&m->block) : 0,
-		.reported_fenced = reported_as_fenced(m),
+		.reported_fenced = peer_reported_as_fenced(m),
 	};
 }

@@ -252,7 +252,7 @@ bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 
 	/* A peer that this node has not met since the boot may be booting too, or may only have lost its
 	 * path to the disk. It gets as long as for an ordinary vote. */
-	if (blocks && s->guard.outage.joined)
+	if (blocks && s->outdated.joined)
 		return true;
 	return now_ms - m->last_heartbeat_ms >= qd_guard_expiry_wait_ms(&s->guard, &s->params, id);
 }

@@ -210,6 +210,14 @@ static inline bool peer_fabric_fenced(const struct qd_peer *m)
 	       m->fabric_fenced_incarnation == m->block.incarnation;
 }
 
+/** Return true if the cluster may have recovered the peer's services because of a fencing operation. */
+static inline bool peer_reported_as_fenced(const struct qd_peer *m)
+{
+	if (m->notice_reports_fencing)
+		return true;
+	return peer_fenced(m) || peer_fabric_fenced(m) || m->survived_fencing;
+}
+
 /**
  * Record that a peer is off now. Whatever runs there later cannot be counting the local corosync's
  * previous instance, so it need not be waited for after a restart.
@@ -303,6 +311,14 @@ static inline bool peer_is_running(const struct qd_peer *m)
 static inline bool peer_is_active(const struct qd_peer *m)
 {
 	return m->block_valid && state_is_active(m->block.state) && !peer_evicted(m);
+}
+
+/** Return true if the peer's last daemon has stopped cleanly. CMAN records that as the state "none". */
+static inline bool peer_has_shut_down(const struct qd_peer *m)
+{
+	if (!m->block.has_ext)
+		return m->block.incarnation && m->block.state == QD_STATE_NONE;
+	return m->left_cleanly || (m->block.ext.flags & QD_EXT_LEAVING);
 }
 
 /**
@@ -516,7 +532,7 @@ void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 void last_quorate_update(struct qd_state *s, const struct qd_input *in);
 
 /** Recompute qd_state.outdated.awaited. Call this whenever the peers or corosync's state change. */
-void outdated_update(struct qd_state *s);
+void outdated_update(struct qd_state *s, const struct qd_input *in);
 
 /* ---- qdiskd/protocol/stale_view.c ---- */
 

@@ -76,7 +76,7 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_OUTAGE_BLOCKED] = "peer-may-be-in-outage-mode",
 		[QD_REASON_TURN_OVER] = "fencing-overdue",
 		[QD_REASON_UNCONTESTED] = "uncontested",
-		[QD_REASON_OUTDATED] = "outdated",
+		[QD_REASON_STARTUP_WAIT] = "startup-wait",
 	};
 
 	return reason < QD_REASON_COUNT ? codes[reason] : "unknown";

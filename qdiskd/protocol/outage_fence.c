@@ -21,7 +21,7 @@ static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
 		return 0;
 
 	/* Like wait_for_all, this keeps two nodes from resetting each other after every boot. */
-	return s->guard.outage.joined ? id : 0;
+	return s->outdated.joined ? id : 0;
 }
 
 /* Probe the rival's fence device until it answers, and then set the time for fencing.

@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Keeps a partition whose data may be outdated from starting without the nodes that ran last.
+/* The startup wait: decides for which absent nodes a starting partition waits.
  *
- * Every block repeats the last quorate membership that its node knows of. A partition in which no node
- * has been quorate since it booted must contain a member of that membership. Otherwise its nodes stay
- * in QD_STATE_NONE, in which they neither vote, bid nor fence, and outrank no other node.
+ * A partition is starting if none of its nodes has been quorate since its corosync started. While it
+ * waits, its nodes stay in QD_STATE_NONE, in which they neither vote, bid nor fence, and outrank no
+ * other node. It waits for two kinds of node:
  *
- * The records are ordered by a generation, which each change increments. Wall clocks may be wrong, and
- * the ring IDs of nodes that have not met cannot be compared.
+ *   - Nodes that would otherwise be fenced, although nobody has seen them fail. They may be booting,
+ *     or an administrator may be working on them.
+ *   - Nodes that may have newer data. Every block repeats the last quorate membership that its node
+ *     knows of, and the partition must contain a member of it. The records are ordered by a
+ *     generation, which each change increments. Wall clocks may be wrong, and the ring IDs of nodes
+ *     that have not met cannot be compared.
  *
  * This file only withholds votes and fencing, so the vote guard does not depend on it. See
- * qdisk-protocol(7), "Outdated nodes". */
+ * qdisk-protocol(7), "Startup wait". */
 #include "internal.h"
 
 /* Return the members, without those that have since been seen in a newer membership elsewhere. Corosync
@@ -78,11 +82,11 @@ void last_quorate_update(struct qd_state *s, const struct qd_input *in)
 
 /* ---- The wait ---- */
 
-/* Return true if a node of this partition need not wait. A block from another membership may be from
- * before its node's reboot. */
-static bool partition_is_exempt(const struct qd_state *s)
+/* Return true if a node of this partition has been quorate since its corosync started. A block from
+ * another membership may be from before that start. */
+static bool partition_was_quorate(const struct qd_state *s)
 {
-	if (s->outdated.exempt)
+	if (s->outdated.was_quorate)
 		return true;
 	for_each_node (id, s->cs.members & peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
@@ -101,6 +105,9 @@ static qd_mask newer_nodes(const struct qd_state *s)
 	const qd_mask recorded = s->outdated.newest.members & s->params.nodes;
 	qd_mask nodes = recorded & present ? 0 : recorded & absent;
 
+	if (!s->params.wait_for_last || s->outdated.data_accepted)
+		return 0;
+
 	/* The records conflict, or their nodes have been removed, so any node may be the newest. */
 	if (s->outdated.newest.generation && !recorded)
 		return absent;
@@ -111,29 +118,109 @@ static qd_mask newer_nodes(const struct qd_state *s)
 	return nodes;
 }
 
-void outdated_update(struct qd_state *s)
+/* Return true if the peer is down on purpose: it has shut down, or was fenced and has not run since. A
+ * slot that has not been read may show either. */
+static bool may_be_down_on_purpose(const struct qd_peer *m)
 {
-	if (s->cs.connected && s->cs.quorate)
-		s->outdated.exempt = true;
-	if (!s->params.wait_for_last || !s->cs.members || partition_is_exempt(s))
-		s->outdated.awaited = 0;
-	else
-		s->outdated.awaited = newer_nodes(s);
+	return !m->slot_read || peer_has_shut_down(m) || peer_reported_as_fenced(m);
+}
+
+/* Return the absent nodes for which only their arrival or the administrator ends the wait. */
+static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_input *in,
+				    qd_mask absent)
+{
+	qd_mask nodes = 0;
+
+	if (s->params.startup_fence_delay_ms == QD_NEVER ||
+	    in->fencing.startup == QD_STARTUP_FORBIDS_FENCING)
+		return absent;
+	for_each_node (id, absent)
+		nodes |= may_be_down_on_purpose(peer_of(s, id)) ? qd_bit(id) : 0;
+	return nodes;
+}
+
+/* Find the absent nodes that must not be fenced yet. A majority spares none, because it would start
+ * without a quorum disk too. */
+static void spared_update(struct qd_state *s, const struct qd_input *in)
+{
+	const qd_mask present = present_members(s);
+	const qd_mask absent = peers(s) & ~present & ~s->outdated.confirmed;
+
+	if (!s->params.startup_fence_delay_ms || in->fencing.startup == QD_STARTUP_NOTHING_FENCES)
+		return;
+	if (qd_is_majority(present, s->params.nodes))
+		return;
+	s->outdated.spared = spared_without_limit(s, in, absent);
+	s->outdated.unlimited = s->outdated.spared != 0;
+	for_each_node (id, absent) {
+		if (in->now_ms - peer_of(s, id)->absent_since_ms < s->params.startup_fence_delay_ms)
+			s->outdated.spared |= qd_bit(id);
+	}
+}
+
+/* Forget what held only for an earlier corosync process, and record what this one has reached. */
+static void corosync_track(struct qd_state *s)
+{
+	const struct qd_corosync *cs = &s->cs;
+
+	if (cs->connected ? cs->instance != s->outdated.instance : cs->process_exited) {
+		s->outdated.instance = cs->instance;
+		s->outdated.was_quorate = s->outdated.joined = s->outdated.data_accepted = false;
+		s->outdated.tracked = 0;
+	}
+	s->outdated.was_quorate |= cs->connected && cs->quorate;
+	s->outdated.joined |= (peers(s) & ~cs->members) == 0;
+}
+
+/* Begin the wait for a peer anew whenever it shows itself, as a member or with a new incarnation. */
+static void absences_track(struct qd_state *s, uint64_t now_ms)
+{
+	for_each_node (id, peers(s)) {
+		struct qd_peer *m = peer_mut(s, id);
+
+		if (qd_has(s->outdated.tracked, id) &&
+		    m->absent_incarnation == m->block.incarnation)
+			continue;
+		m->absent_since_ms = now_ms;
+		m->absent_incarnation = m->block.incarnation;
+		s->outdated.confirmed &= ~qd_bit(id);
+	}
+	s->outdated.tracked = s->cs.members ? peers(s) & ~s->cs.members : 0;
+}
+
+void outdated_update(struct qd_state *s, const struct qd_input *in)
+{
+	corosync_track(s);
+	absences_track(s, in->now_ms);
+	s->outdated.newer = s->outdated.spared = 0;
+	s->outdated.unlimited = false;
+	if (s->cs.members && !partition_was_quorate(s)) {
+		s->outdated.newer = newer_nodes(s);
+		spared_update(s, in);
+	}
+	s->outdated.awaited = s->outdated.newer | s->outdated.spared;
 }
 
 /* ---- What outlives the daemon ---- */
 
-/* The guard's value reaches this bit only with a ring ID that corosync never attains. */
-#define MEMORY_EXEMPT ((uint64_t)1 << 63)
+/* The layout of qd_memory.startup. Its low half is corosync's instance. */
+#define MEMORY_WAS_QUORATE ((uint64_t)1 << 32)
+#define MEMORY_JOINED	   ((uint64_t)1 << 33)
 
-uint64_t qd_memory(const struct qd_state *s)
+struct qd_memory qd_memory(const struct qd_state *s)
 {
-	return (qd_guard_memory(&s->guard, &s->params) & ~MEMORY_EXEMPT) |
-	       (s->outdated.exempt ? MEMORY_EXEMPT : 0);
+	return (struct qd_memory){
+		.guard = qd_guard_memory(&s->guard, &s->params),
+		.startup = s->outdated.instance |
+			   (s->outdated.was_quorate ? MEMORY_WAS_QUORATE : 0) |
+			   (s->outdated.joined ? MEMORY_JOINED : 0),
+	};
 }
 
-void qd_recall(struct qd_state *s, uint64_t memory)
+void qd_recall(struct qd_state *s, struct qd_memory memory)
 {
-	s->outdated.exempt = (memory & MEMORY_EXEMPT) != 0;
-	qd_guard_recall(&s->guard, &s->params, memory & ~MEMORY_EXEMPT);
+	s->outdated.instance = (uint32_t)memory.startup;
+	s->outdated.was_quorate = (memory.startup & MEMORY_WAS_QUORATE) != 0;
+	s->outdated.joined = (memory.startup & MEMORY_JOINED) != 0;
+	qd_guard_recall(&s->guard, &s->params, memory.guard);
 }

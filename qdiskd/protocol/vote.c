@@ -97,7 +97,7 @@ static bool outage_blocks_vote(const struct qd_state *s, bool runs, uint64_t now
 /* Return true, and set `reason`, if this node must not vote regardless of the master. The first
  * matching reason is reported:
  *   - the daemon is stopping, or the parameters disable the vote;
- *   - an absent node may have newer data than this partition;
+ *   - this partition is starting, and waits for an absent node;
  *   - this node has stepped down for a higher-ranked one, whose score need not be better;
  *   - a missing peer may be quorate in outage mode;
  *   - this node is not running yet;
@@ -118,7 +118,7 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 	else if (s->params.vote_disabled)
 		*reason = QD_REASON_VOTE_DISABLED;
 	else if (s->outdated.awaited && s->role != QD_STATE_INIT)
-		*reason = QD_REASON_OUTDATED;
+		*reason = QD_REASON_STARTUP_WAIT;
 	else if (s->ranking.outranked)
 		*reason = QD_REASON_OUTRANKED;
 	else if (outage_blocks_vote(s, runs, now_ms))

@@ -663,23 +663,45 @@ static void add_last_run(char *text, size_t size, const struct status_snapshot *
 	}
 }
 
-static void find_outdated(struct problem_search *f)
+static void add_wait_for_data(char *text, size_t size, const struct status_snapshot *s)
+{
+	const qd_mask others = s->outdated.awaited & ~s->outdated.newer;
+
+	qd_text_add(text, size, "this node's data may be outdated, so it waits for ");
+	add_list(text, size, s, s->outdated.newer, s->outdated.last_node ? " or " : " and ");
+	qd_text_add(text, size, "; ");
+	add_last_run(text, size, s);
+	if (others) {
+		qd_text_add(text, size, "; it also waits for ");
+		add_nodes(text, size, s, others);
+	}
+}
+
+static void add_wait_for_arrival(char *text, size_t size, const struct status_snapshot *s)
+{
+	qd_text_add(text, size, "this node is starting and waits for ");
+	add_nodes(text, size, s, s->outdated.awaited);
+	qd_text_add(text, size, ", which could otherwise be fenced; the wait %s",
+		    s->outdated.unlimited ? "has no time limit" : "ends after startup_fence_delay");
+}
+
+static void find_startup_wait(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
-	const qd_mask awaited = s->outdated.awaited;
-	char names[PROBLEM_LEN] = "", last_run[PROBLEM_LEN] = "";
+	char text[PROBLEM_LEN] = "", remedy[PROBLEM_LEN] = "";
 
-	if (!awaited || !s->corosync.connected)
+	if (!s->outdated.awaited || !s->corosync.connected)
 		return;
-	add_list(names, sizeof(names), s, awaited, s->outdated.last_node ? " or " : " and ");
-	add_last_run(last_run, sizeof(last_run), s);
-	add_problem(
-		f, CRITICAL,
-		awaited & writing(s)
-			? votes_remedy(f).text
-			: "start the missing node; to start without it and lose its newer data, "
-			  "verify that it is powered off and run 'qdisk-tool fence-ack --all'",
-		"this node's data may be outdated, so it waits for %s; %s", names, last_run);
+	if (s->outdated.newer)
+		add_wait_for_data(text, sizeof(text), s);
+	else
+		add_wait_for_arrival(text, sizeof(text), s);
+	qd_text_add(remedy, sizeof(remedy),
+		    "start the missing node; to start without it%s, verify that it is off or runs "
+		    "neither cluster software nor services, and run 'qdisk-tool fence-ack --all'",
+		    s->outdated.newer ? " and lose its newer data" : "");
+	add_problem(f, CRITICAL, s->outdated.awaited & writing(s) ? votes_remedy(f).text : remedy,
+		    "%s", text);
 }
 
 static void find_quorum(struct problem_search *f)
@@ -1232,7 +1254,7 @@ const struct problem_type problem_types[] = {
 	{ "device-disabled", .find = find_disabled_device },
 	{ "corosync", .find = find_corosync },
 	/* This waits for a node that boots a moment later. */
-	{ "outdated", .find = find_outdated, .logged = true, .log_after_s = 5 },
+	{ "startup-wait", .find = find_startup_wait, .logged = true, .log_after_s = 5 },
 	{ "quorum", .find = find_quorum },
 	{ "traffic-stalled", .find = find_stall },
 	{ "unsafe-freeze", .find = find_unsafe_freeze, .logged = true },

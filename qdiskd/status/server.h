@@ -177,7 +177,9 @@ struct status_snapshot {
 		qd_mask stopped;
 	} outage;
 	struct status_outdated {
-		qd_mask awaited; /* the absent nodes that may have newer data; 0 if none has */
+		qd_mask awaited; /* the absent nodes for which this starting partition waits */
+		bool unlimited;	 /* startup_fence_delay does not end the wait */
+		qd_mask newer;	 /* the awaited nodes that may have newer data */
 		/* The one of them that the disk records as having run last, and the time of its last
 		 * heartbeat in seconds since 1970. Both are 0 if the disk does not show it. */
 		uint32_t last_node;

@@ -76,7 +76,7 @@ static void check_wait(struct sim_world *w, const struct sim_node *n)
 	const struct qd_state *s = &n->d.engine.state;
 	const struct sim_last_quorate *last = &w->check.last;
 
-	if (s->vote.reason != QD_REASON_OUTDATED)
+	if (s->vote.reason != QD_REASON_STARTUP_WAIT)
 		return;
 	w->stats.outdated_cycles++;
 	if (!s->params.wait_for_last)

@@ -98,6 +98,7 @@ static const struct row {
 	{ "quorumd", "fast_failover", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "wait_for_last", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "outage_mode", { "0", "1" }, { "2", "maybe" } },
+	{ "quorumd", "startup_fence_delay", { "0", "never" }, { "3601s", "always" } },
 	{ "quorumd", "fence_delay", { "1s", "5000ms" }, { "999ms", "never" } },
 	{ "quorumd",
 	  "uuid",

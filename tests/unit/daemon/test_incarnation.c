@@ -102,7 +102,7 @@ void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds)
 
 void qd_engine_accept_outdated(struct qd_engine *engine)
 {
-	engine->state.outdated.exempt = true;
+	engine->state.outdated.data_accepted = true;
 }
 
 void fence_dispatch(struct fence *f, uint64_t now_ms)
@@ -297,16 +297,16 @@ TEST(confirmation_discards_newer_data_only_if_it_says_so, setup)
 {
 	n2->block.incarnation = 0;
 	d.engine.state.cs.members = qd_bit(1);
-	d.engine.state.outdated.awaited = qd_bit(2);
+	d.engine.state.outdated.newer = qd_bit(2);
 	replies("fence-ack 2", "outdated n2");
-	assert_false(d.engine.state.outdated.exempt);
+	assert_false(d.engine.state.outdated.data_accepted);
 	replies("fence-ack 2 discard", "ok n2 2");
-	assert_true(d.engine.state.outdated.exempt);
+	assert_true(d.engine.state.outdated.data_accepted);
 }
 
 CASE(confirmation_does_not_discard_the_data_of_a_running_node, setup,
-     d.engine.state.outdated.awaited = qd_bit(2), replies("fence-ack 2 discard", "refused "),
-     assert_false(d.engine.state.outdated.exempt))
+     d.engine.state.outdated.newer = qd_bit(2), replies("fence-ack 2 discard", "refused "),
+     assert_false(d.engine.state.outdated.data_accepted))
 
 /* ---- Who runs the fence methods ---- */
 

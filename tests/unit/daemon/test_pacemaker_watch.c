@@ -83,6 +83,27 @@ static void idle(void)
 
 CASE(idle_cluster_is_surveyed_twice_a_minute, idle, is(pass(600), 20))
 
+TEST(startup_wait_follows_the_stored_cib_even_with_fence_none, setup)
+{
+	is(d.engine.fencing.startup, QD_STARTUP_NOTHING_FENCES);
+	d.config.fence = QD_FENCE_OFF;
+	pacemaker = (struct survey){ .state = SURVEY_STOPPED, .would_fence = true };
+	(void)pass(60);
+	is(d.engine.fencing.startup, QD_STARTUP_FENCES);
+	pacemaker.no_startup_fencing = true;
+	(void)pass(60);
+	is(d.engine.fencing.startup, QD_STARTUP_FORBIDS_FENCING);
+}
+
+TEST(fence_methods_cause_the_startup_wait_without_pacemaker, setup)
+{
+	d.config.node_count = 1;
+	d.config.node[0].node_id = 2;
+	d.config.node[0].method_count = 1;
+	(void)pass(1);
+	is(d.engine.fencing.startup, QD_STARTUP_FENCES);
+}
+
 CASE(cluster_without_pacemaker_is_not_surveyed, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
      d.cs_state.members = 1, is(pass(600), 0))
 

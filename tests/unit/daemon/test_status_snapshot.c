@@ -118,7 +118,7 @@ TEST(pending_restart_is_told_from_one_that_the_administrator_must_make, setup)
 
 TEST(node_with_newer_data_is_named_once_the_daemon_has_initialized, setup)
 {
-	state->outdated.awaited = state->outdated.newest.members = 6;
+	state->outdated.awaited = state->outdated.newer = state->outdated.newest.members = 6;
 	n2->block.wall_s = 900;
 	state->peer[2] = *n2;
 	state->peer[2].block.writer_id = 3;

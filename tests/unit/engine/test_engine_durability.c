@@ -114,15 +114,15 @@ static void pair(void)
 	world(2, 512);
 }
 
-/* The next daemon may fence without the disk only if the peer has been a member since the boot. */
+/* The next daemon may fence without the disk only if the peer has been a member of this corosync. */
 TEST(next_daemon_remembers_that_the_peer_has_joined, pair)
 {
-	static _Atomic uint64_t memory;
+	static _Atomic uint64_t guard, startup;
 
-	qd_engine_set_memory(&engine, &memory);
-	assert_false(engine.state.guard.outage.joined);
+	qd_engine_set_memory(&engine, &guard, &startup);
+	assert_false(engine.state.outdated.joined);
 	cycle();
 	pair();
-	qd_engine_set_memory(&engine, &memory);
-	assert_true(engine.state.guard.outage.joined);
+	qd_engine_set_memory(&engine, &guard, &startup);
+	assert_true(engine.state.outdated.joined);
 }

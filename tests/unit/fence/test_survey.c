@@ -107,6 +107,24 @@ TEST(action_off_is_read_under_the_names_of_pacemaker_2_and_3, setup)
 	assert_true(survey.action_off);
 }
 
+TEST(stored_cib_tells_whether_a_stopped_pacemaker_would_fence, setup)
+{
+	cib_write("", "");
+	take(102, "", "");
+	is(survey.would_fence, false);
+	cib_write(MAINTENANCE, DEVICE_FOR("power", "n2"));
+	take(102, "", "");
+	is(survey.would_fence, true), is(survey.no_startup_fencing, false);
+	cib_write(NVPAIR("startup-fencing", "false"), DEVICE_FOR("power", "n2"));
+	take(102, "", "");
+	is(survey.would_fence, true), is(survey.no_startup_fencing, true);
+	cib_write(NVPAIR("stonith-enabled", "false"), DEVICE_FOR("power", "n2"));
+	take(102, "", "");
+	is(survey.would_fence, false);
+	take(0, "stonith-enabled='true'", "");
+	is(survey.would_fence, true);
+}
+
 TEST(survey_tells_the_two_kinds_of_fence_delay_apart, setup)
 {
 	cib_write(NVPAIR("priority-fencing-delay", "15s"), "");

@@ -222,9 +222,6 @@ CASE(release_ends_inherited_news, survivor, restart_daemon(), peer_returns(), re
      register_device(), is(has_outage_grant(), false))
 CASE(block_without_flag_ends_inherited_news, survivor, restart_daemon(), write_block(0),
      announce_outage_mode(), register_device(), is(has_outage_grant(), false))
-CASE(next_daemon_knows_that_peer_has_joined, alone, is(guard.outage.joined, false),
-     change_membership(N1 | N2), change_membership(N1), restart_daemon(),
-     is(guard.outage.joined, true))
 
 CASE(next_daemon_knows_that_peer_cannot_count_earlier_corosync, survivor,
      qd_guard_observe_power_off(&guard, 2), restart_daemon(), is(guard.process.met, N1),

@@ -938,7 +938,7 @@ TEST(present_is_described_for_each_state_of_the_daemon, pair)
 		"{" HEALTHY
 		",'problems':[{}],'nodes':[{'id':1,'name':'n1','disk':'FAILS'},{'id':3,'name':'n3','disk':'ok'}]}",
 		("{'node_id':1,'node_name':'n1','corosync':{'connected':true,'members':[1]},"
-		 "'problems':[{'name':'x','text':'no'},{'name':'outdated','text':'n2 ran later'}]}"),
+		 "'problems':[{'name':'x','text':'no'},{'name':'startup-wait','text':'n2 ran later'}]}"),
 	};
 
 	for (size_t i = 0; i < sizeof(replies) / sizeof(replies[0]); i++) {

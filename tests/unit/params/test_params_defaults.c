@@ -327,6 +327,12 @@ TEST(generated_quorum_section_is_truncated_to_fit_the_buffer, three)
 	assert_int_equal(text[20], 'x');
 }
 
+CASE(cluster_conf_has_a_startup_wait_only_with_outage_mode, two, assert_accepted(),
+     is(params.startup_fence_delay_ms, 0), config.outage_mode = 1, assert_accepted(),
+     is(params.startup_fence_delay_ms, 300000))
+CASE(corosync_conf_has_a_startup_wait_unless_it_is_turned_off, two,
+     config.corosync_conf_only = true, assert_accepted(), is(params.startup_fence_delay_ms, 300000),
+     config.startup_fence_delay_ms = 0, assert_accepted(), is(params.startup_fence_delay_ms, 0))
 CASE(wait_for_last_is_the_default_only_without_cluster_conf, two, assert_accepted(),
      is(params.wait_for_last, false), config.corosync_conf_only = true, assert_accepted(),
      is(params.wait_for_last, true), config.wait_for_last = 0, assert_accepted(),

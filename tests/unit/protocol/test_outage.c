@@ -469,7 +469,7 @@ static void outdated_in_race(void)
 {
 	race();
 	m.s.params.wait_for_last = true;
-	m.s.outdated.exempt = m.in.cs.quorate = false;
+	m.s.outdated.was_quorate = m.in.cs.quorate = false;
 	m.s.outdated.newest = (struct qd_last_quorate){ .generation = 9, .members = others() };
 	reset_record();
 }

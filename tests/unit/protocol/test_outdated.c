@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the record of the last quorate membership, and the wait of a partition that may have outdated
- * data (qdiskd/protocol/outdated.c). See qdisk-protocol(7), "Outdated nodes". */
+/* Tests the record of the last quorate membership, and the wait of a starting partition
+ * (qdiskd/protocol/outdated.c). See qdisk-protocol(7), "Startup wait". */
 #include "protocol_scene.h"
 
 enum { N1 = 1, N2 = 2, N3 = 4 };
@@ -57,7 +57,7 @@ TEST(outdated_node_neither_votes_nor_bids_nor_fences, outdated)
 {
 	is(awaited(), N1);
 	is(m.s.role, QD_STATE_NONE);
-	is(m.s.vote.reason, QD_REASON_OUTDATED);
+	is(m.s.vote.reason, QD_REASON_STARTUP_WAIT);
 	is(m.votes[1] + m.fences + m.evictions + m.logged[QD_LOGMSG_BID], 0);
 	is(qd_fence_check(&m.s, 1, /* poison_pill */ false), QD_FENCE_STATUS_NO_MASTER);
 	assert_true(qd_peer_awaited(&m.s, 1));
@@ -92,13 +92,109 @@ CASE(tie_without_a_common_node_leaves_all_nodes_to_wait_for, booted, records(2, 
 
 TEST(next_daemon_remembers_that_the_node_was_quorate, follower)
 {
-	const uint64_t memory = qd_memory(&m.s);
+	const struct qd_memory memory = qd_memory(&m.s);
 
 	outdated();
 	qd_recall(&m.s, memory);
-	is(m.s.guard.outage.inherited >> 63, 0); /* the guard would read it as part of a ring ID */
 	assert_runs();
 }
+
+TEST(next_daemon_does_not_credit_another_corosync_with_quorum, follower)
+{
+	const struct qd_memory memory = qd_memory(&m.s);
+
+	outdated();
+	qd_recall(&m.s, memory);
+	m.in.cs.instance++;
+	cycle();
+	is(awaited(), N1);
+	assert_false(m.s.outdated.joined);
+}
+
+/* ---- Nodes that would be fenced ---- */
+
+enum { DELAY = 3 * LONG }; /* startup_fence_delay, in ticks */
+
+/* Node 2 of three starts alone after all nodes have lost power. */
+static void starting(void)
+{
+	booted();
+	m.s.params.wait_for_last = false;
+	m.s.params.startup_fence_delay_ms = DELAY * INTERVAL;
+	peers_are(N1 | N3, QD_STATE_RUN);
+	m.heartbeating = m.following = 0;
+	cycles(LONG);
+}
+
+static void assert_waits_for_good(qd_mask nodes)
+{
+	cycles(2 * DELAY);
+	is(awaited(), nodes);
+	assert_true(m.s.outdated.unlimited);
+	is(m.votes[1] + m.fences, 0);
+}
+
+static void has_shut_down(uint32_t id)
+{
+	peer(id)->state = QD_STATE_NONE;
+	peer(id)->ext.flags |= QD_EXT_LEAVING;
+}
+
+static void is_confirmed(uint32_t id)
+{
+	fencing_ends(id, peer(id)->incarnation, QD_FENCE_SUCCESS);
+}
+
+static void corosync_restarts_alone(void)
+{
+	m.s.params.startup_fence_delay_ms = DELAY * INTERVAL;
+	m.in.cs.instance++;
+	m.heartbeating = m.following = 0;
+	inquorate_with(qd_bit(m.s.params.node_id));
+	reset_record();
+}
+
+TEST(starting_minority_waits_for_startup_fence_delay, starting)
+{
+	cycles(DELAY - LONG - 1);
+	is(awaited(), N1 | N3);
+	assert_false(m.s.outdated.unlimited);
+	is(m.s.vote.reason, QD_REASON_STARTUP_WAIT);
+	is(m.votes[1] + m.fences + m.evictions + m.logged[QD_LOGMSG_BID], 0);
+	cycles(2);
+	is(awaited(), 0);
+	assert_runs();
+}
+
+CASE(new_daemon_of_a_peer_restarts_its_delay, starting, peer(3)->incarnation++, cycles(DELAY - 1),
+     is(awaited(), N3), assert_runs())
+CASE(delay_counts_from_when_the_peer_was_last_a_member, starting, inquorate_with(N2 | N3),
+     cycles(DELAY), inquorate_with(N2), cycle(), is(awaited(), N3))
+CASE(stopped_peer_is_awaited_for_good, starting, has_shut_down(3), assert_waits_for_good(N3))
+CASE(peer_fenced_before_corosync_started_is_awaited_for_good, fenced, corosync_restarts_alone(),
+     assert_waits_for_good(N3))
+CASE(never_waits_for_the_administrator, starting, m.s.params.startup_fence_delay_ms = QD_NEVER,
+     assert_waits_for_good(N1 | N3))
+CASE(pacemaker_without_startup_fencing_waits_for_the_administrator, starting,
+     m.in.fencing.startup = QD_STARTUP_FORBIDS_FENCING, assert_waits_for_good(N1 | N3))
+CASE(zero_turns_both_waits_off, starting, has_shut_down(3), m.s.params.startup_fence_delay_ms = 0,
+     assert_runs())
+CASE(no_peer_is_spared_if_nothing_would_fence_it, starting, has_shut_down(3),
+     m.in.fencing.startup = QD_STARTUP_NOTHING_FENCES, assert_runs())
+CASE(disabled_or_suspended_fencing_does_not_lift_the_wait, starting, m.s.params.fencing = false,
+     m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS, m.in.fencing.fencer = QD_FENCER_STOPPED,
+     cycle(), is(awaited(), N1 | N3))
+CASE(majority_does_not_wait, starting, has_shut_down(1), inquorate_with(N2 | N3), cycle(),
+     is(awaited(), 0))
+CASE(confirmation_covers_only_the_named_node, starting, is_confirmed(1), is(awaited(), N3),
+     is_confirmed(3), assert_runs())
+CASE(confirmation_ends_with_a_new_daemon_of_the_peer, starting, is_confirmed(1),
+     peer(1)->incarnation++, cycle(), is(awaited(), N1 | N3))
+CASE(failed_fencing_is_no_confirmation, starting,
+     fencing_ends(1, peer(1)->incarnation, QD_FENCE_FAILED), is(awaited(), N1 | N3))
+CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTDATED, 50),
+     is(awaited(), N1 | N3))
+CASE(confirmation_does_not_accept_the_data, outdated, is_confirmed(1), is(awaited(), N1))
 
 /* ---- The record ---- */
 

@@ -160,9 +160,11 @@ static void waits_for_node_2(int64_t ago_s)
 	snapshot.corosync.quorate = false;
 	snapshot.corosync.members = snapshot.visible = qd_bit(1);
 	snapshot.wall_s = 1700000000;
-	snapshot.outdated = (struct status_outdated){
-		.awaited = qd_bit(2), .last_node = 2, .last_wall_s = (uint64_t)(1700000000 - ago_s)
-	};
+	snapshot.outdated =
+		(struct status_outdated){ .newer = qd_bit(2),
+					  .awaited = qd_bit(2),
+					  .last_node = 2,
+					  .last_wall_s = (uint64_t)(1700000000 - ago_s) };
 }
 
 CASE(status_names_the_node_that_ran_last_and_the_override, setup, waits_for_node_2(3 * 3600),
@@ -178,6 +180,18 @@ CASE(status_offers_no_override_while_the_newer_node_itself_waits, setup, waits_f
      assert_does_not_show("fence-ack"))
 CASE(status_says_so_if_the_disk_does_not_show_the_last_node, setup, waits_for_node_2(0),
      snapshot.outdated.last_node = 0, assert_shows("does not show which node ran last"))
+
+static void spares_n2(void)
+{
+	two_nodes();
+	snapshot.outdated = (struct status_outdated){ .awaited = qd_bit(2) };
+}
+
+CASE(starting_node_names_the_awaited_node_and_the_command, spares_n2,
+     assert_shows("is starting and waits for n2"), assert_shows("ends after startup_fence_delay"),
+     assert_shows("fence-ack --all"))
+CASE(wait_without_a_limit_names_no_timeout, spares_n2, snapshot.outdated.unlimited = true,
+     assert_shows("has no time limit"))
 
 /* Node 3 was the last node to fail, but it has since been removed from the cluster. */
 CASE(status_omits_the_fencing_failure_of_a_removed_node, setup, two_nodes(),

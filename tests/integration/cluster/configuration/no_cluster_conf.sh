@@ -199,7 +199,7 @@ guests_shown() {
 shuts_down() { qdiskd_stop "$1" && corosync_stop "$1" && node_power_cut "$1"; }
 node_is_last() { status_is "$1" '"\(.corosync.quorate) \(.corosync.members | tojson)"' "true [$1]"; }
 waits_for() { # NODE NAME
-	status_is "$1" '"\(.corosync.quorate) \(.vote.reason)"' "false outdated" &&
+	status_is "$1" '"\(.corosync.quorate) \(.vote.reason)"' "false startup-wait" &&
 		node_exec "$1" "$RIG_BUILD/qdisk-tool" status | grep -q "may be outdated, so it waits for $2; $2 last ran"
 }
 # confirms ANSWER: confirm on node 2 that node 1 is off, and answer the question about its data.
