@@ -58,6 +58,9 @@ all_are_members() {
 }
 pacemaker_settles() { node_exec "$1" timeout 180 crm_resource --wait > /dev/null; }
 
+# startup_fence_delay_set VALUE: add the setting to each corosync.conf, for the next start of corosync.
+startup_fence_delay_set() { sed -i "s/^\s*qdisk {/&\nstartup_fence_delay: $1/" "$RIG_ST"/n?/corosync.conf; }
+
 switch_faults_clear() { rm -f "$RIG_ST"/{refuses,hangs,holds,slow}.* "$RIG_ST"/power-{broken,slow}; }
 
 # --- observations

@@ -218,7 +218,7 @@ outdated_node_waits_and_the_last_node_starts_alone() {
 
 	cluster_join 2
 	await $((3 * start_s)) waits_for 2 n1
-	await 90 log_contains 2 "lose its newer data, verify that it is powered off and run 'qdisk-tool fence-ack --all'"
+	await 90 log_contains 2 "lose its newer data, verify that it is off or runs neither cluster software nor services, and run 'qdisk-tool fence-ack --all'"
 	node_exec 2 "$RIG_BUILD/qdisk-tool" why > "$RIG_ST/why" || :
 	tr -s '\n ' ' ' < "$RIG_ST/why" | grep -q 'so it waits for n1'
 	await $((3 * start_s)) asks_before_it_discards

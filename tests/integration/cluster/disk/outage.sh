@@ -227,10 +227,12 @@ survivor_without_a_fencer_waits_for_manual_confirmation() {
 }
 
 # The peer's shutdown record proves nothing, because the peer may have started again without the disk.
-node_that_boots_alone_with_the_disk_fences_its_peer_first() {
+# By default the node would wait for that peer; see fencing/startup_wait.sh.
+node_that_boots_alone_and_does_not_wait_fences_its_peer_first() {
 	pacemaker_stop 2 1
 	qdiskd_stop 2 1
 	node_power_cut 1 2
+	startup_fence_delay_set 0
 	since=$(rig_now)
 	node_starts 1
 	takes_over 1
@@ -321,7 +323,7 @@ pair_scenarios() {
 	scenario fencing_that_began_before_qdiskd_started_is_repeated
 	scenario slow_device_without_ping_gets_a_request_only_after_it_has_answered
 	scenario survivor_without_a_fencer_waits_for_manual_confirmation
-	scenario node_that_boots_alone_with_the_disk_fences_its_peer_first
+	scenario node_that_boots_alone_and_does_not_wait_fences_its_peer_first
 }
 
 majority_scenarios() {

@@ -79,10 +79,12 @@ reboot_through_two_pdus_is_one_operation() {
 	node_on 1
 }
 
-# After a power failure, only n2 boots. It has no quorum until it has had n1 fenced.
+# After a power failure, only n2 boots. It has no quorum until it has waited for n1 and has had it
+# fenced.
 lone_node_starts_by_fencing_through_two_pdus() {
 	fencer_restore
 	node_power_cut 1 2
+	startup_fence_delay_set 5s
 	switch_log_clear
 	node_boot 2
 	corosync_start 2

@@ -1,0 +1,54 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
+# healthy.inc: helpers for the tests that no healthy machine loses power. They use the clusters of the
+# service comparison, with Pacemaker, fence_ipmilan, lagging BMCs, a web server and its client.
+#
+# Environment: KINDS  "add" for the cluster that 'qdisk-tool add-disk' configures, "none" for the same
+#                     cluster without a quorum disk, or both (default: add; both with RIG_LONG)
+# shellcheck disable=SC2034,SC2046	# variables for the files below, and lists of nodes
+
+# shellcheck source=tests/integration/cluster/fencer.inc
+. "$(dirname "${BASH_SOURCE[0]}")/../fencer.inc"
+# shellcheck source=tests/lib/rig/bmc.sh
+. "$RIG_DIR/bmc.sh"
+# shellcheck source=tests/integration/service/clusters.inc
+. "$RIG_DIR/../../integration/service/clusters.inc"
+# shellcheck source=tests/integration/service/faults.inc
+. "$RIG_DIR/../../integration/service/faults.inc"
+pacemaker_needed stonith_admin fence_ipmilan ipmitool ipmi_sim busybox
+RIG_PROGRAMS+=" fetch"
+
+KINDS=${KINDS:-add ${RIG_LONG:+none}}
+POWER_WAIT=0 TRANSPORT=knet
+
+# cluster_replace KIND COUNT SERVICE_NODE: stop the previous cluster and make a new one, or bail out.
+cluster_replace() {
+	kind=$1
+	diag "KINDS=$kind, $2 nodes"
+	rig_stop
+	set -E
+	trap '[ "$BASH_SUBSHELL" != 0 ] || { scenario_save cluster_make; echo "Bail out! the cluster does not start"; exit 99; }' ERR
+	cluster_make "$@"
+	trap - ERR
+	set +E
+}
+
+# power_requests: print the target of each command to cut the power that a BMC has accepted in this
+# scenario. Unlike the log of the power controller, this includes commands that are yet to take effect.
+power_requests() { awk -v since="$since" '$1 >= since && $4 == "asked" { print $2 }' "$RIG_ST/events" | xargs; }
+power_requests_are() {
+	[ "$(power_requests)" = "$1" ] || { diag "the BMCs were told to switch off: $(power_requests)"; return 1; }
+}
+
+is_served() { [ -n "$(serving_node)" ]; }
+
+# server_pid NODE: print the pid of the web server, or fail if it does not run on the node.
+server_pid() { node_exec "$1" cat /run/rig-web.pid 2> /dev/null; }
+
+# cluster_is_complete: wait until all nodes are in the cluster and the client gets its page.
+cluster_is_complete() {
+	await 180 pacemaker_online $(all_nodes)
+	await 180 is_served
+	pacemaker_is_idle
+	! has_disk || await 90 status_is 1 .safe true
+}

@@ -1,0 +1,71 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# shared_network.sh: no healthy machine loses power when a network fails that carries both corosync
+# and the quorum disk, as with iSCSI or NFS. Needs FUSE. healthy.inc describes the clusters.
+# shellcheck source=tests/integration/cluster/fencing/healthy.inc
+. "$(dirname "$0")/healthy.inc"
+cluster_enter "$@"
+LUN=faulty
+
+# This outlasts the turns of both nodes in a fence race, and a request that the agent is still retrying.
+AFTERMATH_S=20
+
+master_moves_to_n2() {
+	qdiskd_stop 1
+	await 90 status_is 2 .master 2
+	qdiskd_start 1
+	await 90 status_is 1 '"\(.master) \(.safe)"' "2 true"
+}
+
+# The BMCs are on a management network, so both nodes can fence. n1 loses its cable, and has the first
+# turn in a race. Without a quorum disk, the fence delay lets it win, although it cannot serve.
+pulled_cable_resets_only_one_node() {
+	local survivor=1 victim=2 server
+	second_network
+	if has_disk; then
+		survivor=2 victim=1
+		master_moves_to_n2
+	fi
+	server=$(server_pid 2)
+	shared_cable_down 1
+	unreachable 2 1
+	node_exec 1 ping -q -c 1 -w 3 "$(bmc_address 2)" > /dev/null
+	disk_was_hit 1
+	await 120 has_died $victim
+	power_requests_are n$victim
+	await 120 cluster_recovered_on $survivor
+	steadily $AFTERMATH_S power_requests_are n$victim
+	if has_disk; then
+		await 30 served_by 2
+		[ "$(server_pid 2)" = "$server" ]
+	fi
+}
+cluster_recovered_on() { node_quorate "$1" "$1" && pacemaker_online "$1"; }
+
+# The BMCs are behind the same switch. A request that a node sent during the outage would take effect
+# when the switch returns. That resets both nodes of a pair without a quorum disk.
+long_outage_of_the_only_switch_resets_no_node() {
+	local n
+	shared_cable_down "1 2"
+	for n in 1 2; do disk_was_hit $n; done
+	nap 90
+	for n in 1 2; do node_blocked $n $n; done
+	shared_cable_up "1 2"
+	steadily $AFTERMATH_S power_requests_are ""
+	cluster_is_complete
+	power_requests_are ""
+	no_node_died "$since"
+}
+
+scenario_reset() { :; } # each scenario has its own cluster
+
+for kind in $KINDS; do
+	cluster_replace "$kind" 2 2
+	# With two_node, both partitions keep quorum by design, so that is no failure there.
+	has_disk || SCENARIO_CHECKED_UNTIL=$((1 << 62))
+	scenario pulled_cable_resets_only_one_node
+	has_disk || continue
+	cluster_replace "$kind" 2 1
+	scenario long_outage_of_the_only_switch_resets_no_node
+done
+tap_done
