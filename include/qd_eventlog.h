@@ -54,7 +54,7 @@ struct qd_event_detail {
 	/* QD_EVENT_REASON() of an enum qd_self_fence for "self-fenced", the event of self-fencing,
 	 * and of an enum qd_vote_reason for "vote-lost", "vote-back", "disk-lost",
 	 * "disk-lost-for-all" and, after a partition, "corosync-killed".
-	 * Otherwise one of the codes above, or 0. */
+	 * An enum qd_fence_reason for "fencing-decided". Otherwise one of the codes above, or 0. */
 	uint8_t reason;
 	/* For "heuristic-up" and "heuristic-down": the position of the heuristic's command in
 	 * the text, in bytes. The range may extend past the end of a truncated text. */

@@ -15,6 +15,7 @@
  *   %A, %B  a and b
  *   %C      the description of the enum qd_criterion in a
  *   %D      "write" if c is nonzero, otherwise "read"
+ *   %F      the description of the enum qd_fence_reason in b
  *   %L      the score (a), its maximum (high half of b) and the required score (low half of b)
  *
  * REASON(id, text) defines a reason for the state of the vote. The position of a reason in the list
@@ -153,7 +154,7 @@ LOGMSG(COROSYNC_STALLED, ERR, NULL,
        "corosync is not responding; this node keeps writing heartbeats but cannot vote or be "
        "master until corosync recovers")
 LOGMSG(FENCE_WANTED, NOTICE, NULL, "received a request to fence node %N")
-LOGMSG(FENCE_START, WARNING, NULL, "fencing node %N (attempt %A)")
+LOGMSG(FENCE_START, WARNING, "fencing-decided", "fencing node %N (attempt %A), because %F")
 LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
 /* The node is cut off from shared storage but may still be running, so a takeover still waits for
  * its voting mark. */

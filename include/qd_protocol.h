@@ -207,6 +207,20 @@ enum qd_self_fence {
 	QD_SELF_FENCE_QUORATE,
 };
 
+/**
+ * The reason for which qdiskd fences a peer. The values are stored on the disk and must not change. See
+ * qdisk-safety(7), "When qdisk stops a node".
+ */
+enum qd_fence_reason {
+	QD_FENCE_REASON_NONE,
+	QD_FENCE_REASON_REQUEST,    /* Pacemaker or an administrator has asked for it */
+	QD_FENCE_REASON_DEAD,	    /* the failure detector has declared the peer dead */
+	QD_FENCE_REASON_UNDEAD,	    /* the peer has been evicted, and still writes heartbeats */
+	QD_FENCE_REASON_ABSENT,	    /* it is seen nowhere, and may be quorate without the disk */
+	QD_FENCE_REASON_UNREADABLE, /* it is absent, and its slot may hide a voting mark */
+	QD_FENCE_REASON_RACE,	    /* one of a pair has lost both the disk and its peer */
+};
+
 /** What the engine must do. Each value names the members of struct qd_action that belong to it. */
 enum qd_action_type {
 	QD_ACT_LOG,		    /* log the message `logmsg` */
@@ -628,6 +642,9 @@ const char *qd_vote_text(enum qd_vote vote);
 
 /** Describe the reason for self-fencing, such as "evicted by the master". */
 const char *qd_self_fence_text(enum qd_self_fence reason);
+
+/** Describe the reason for fencing a peer, such as "it was declared dead". */
+const char *qd_fence_reason_text(enum qd_fence_reason reason);
 
 /** Describe the result of qd_fence_check() to an administrator. */
 const char *qd_fence_status_text(enum qd_fence_status status);

@@ -131,6 +131,8 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 		detail.reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
 	else if (msg->id == QD_LOGMSG_PATH_TIMEOUT)
 		detail.reason = QD_DEAD_PATH_TIMEOUT;
+	else if (msg->id == QD_LOGMSG_FENCE_START)
+		detail.reason = (uint8_t)msg->b;
 	else if (msg->id == QD_LOGMSG_FENCE_FABRIC)
 		detail.reason = QD_FENCED_FABRIC;
 	else if (msg->id == QD_LOGMSG_COROSYNC_STALLED)

@@ -46,7 +46,7 @@ static void add(struct causes *all, struct cause c)
 	all->cause[at] = c;
 }
 
-static qd_mask nodes_with(const struct causes *all, enum cause_kind kind)
+qd_mask causes_nodes(const struct causes *all, enum cause_kind kind)
 {
 	qd_mask nodes = 0;
 
@@ -185,6 +185,21 @@ static struct cause harmless_fault(const struct incident *i, uint32_t id)
 		c.end_ms = condition_end_ms(i->timeline, slow, HAS_SLOW_DISK);
 	}
 	return c;
+}
+
+/* Find qdiskd's decision to fence a node that it has not seen fail. No fault explains that fencing. */
+static struct cause fence_decision(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		const uint8_t reason = e->data.detail.reason;
+
+		if (e->data.node == id && event_is(e, "fencing-decided ") &&
+		    (reason == QD_FENCE_REASON_ABSENT || reason == QD_FENCE_REASON_UNREADABLE))
+			return (struct cause){ .kind = CAUSE_FENCE_DECISION,
+					       .nodes = qd_bit(id),
+					       .event = e };
+	}
+	return (struct cause){ .event = NULL };
 }
 
 /* ---- Causes that concern several nodes ---- */
@@ -336,12 +351,12 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 {
 	const struct timeline_event *verdict = incident_event(i, id, VERDICT),
 				    *silence = incident_event(i, id, SILENCE);
-	const bool outage = nodes_with(all, CAUSE_DISK_OUTAGE);
+	const bool outage = causes_nodes(all, CAUSE_DISK_OUTAGE);
 	const bool lost_earlier = qd_has(incident_lost_earlier(i), id);
 
 	/* A partition explains that a node is fenced, but not that it fails. Pacemaker fences without
 	 * telling qdiskd, which finds the node dead first and learns of the fencing afterward. */
-	if (qd_has(nodes_with(all, CAUSE_PARTITION), id)) {
+	if (qd_has(causes_nodes(all, CAUSE_PARTITION), id)) {
 		const bool removed = incident_event(i, id, "node-fenced ") ||
 				     (verdict && !event_is(verdict, "node-dead "));
 
@@ -393,6 +408,9 @@ static void add_unexplained(const struct incident *i, qd_mask explained, struct 
 	for_each_node (id, incident_affected(i) & ~explained) {
 		const struct timeline_event *e = unexplained_loss(i, all, id);
 
+		if (e == fence_decision(i, id).event)
+			continue;
+
 		/* A node that had a fault finds that it has lost the others. */
 		if (!e ||
 		    (qd_has(e->left, id) && qd_has(explained | blackout.nodes, e->data.writer) &&
@@ -424,9 +442,10 @@ void causes_find(const struct incident *i, struct causes *ret)
 		const struct cause c = first_fault(i, id, /* harmful */ true, outage.event != NULL);
 
 		add(ret, c);
+		add(ret, fence_decision(i, id));
 		explained |= c.nodes;
 	}
-	add(ret, partition(i, stop.nodes | (explained & ~nodes_with(ret, CAUSE_HEURISTIC))));
+	add(ret, partition(i, stop.nodes | (explained & ~causes_nodes(ret, CAUSE_HEURISTIC))));
 	add_unexplained(i, explained, ret);
 	if (ret->count)
 		return;

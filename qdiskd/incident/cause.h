@@ -8,7 +8,7 @@
 
 #include "incident.h"
 
-#define CAUSES_MAX (3u * QD_NODE_MAX + 3u) /* three for each node and three for the cluster */
+#define CAUSES_MAX (4u * QD_NODE_MAX + 3u) /* four for each node and three for the cluster */
 
 /** The kinds of cause. */
 enum cause_kind {
@@ -20,6 +20,7 @@ enum cause_kind {
 	CAUSE_DISK_SLOW,
 	CAUSE_DISK_SPLIT,
 	CAUSE_FENCE_REQUEST,
+	CAUSE_FENCE_DECISION, /* qdiskd has fenced a node that it has not seen fail */
 	CAUSE_STALL,
 	CAUSE_COROSYNC,
 	CAUSE_HEURISTIC,
@@ -45,5 +46,8 @@ struct causes {
 
 /** Find the causes of an incident. The result points into the incident's timeline. */
 void causes_find(const struct incident *i, struct causes *ret);
+
+/** Return the nodes of all causes of one kind. */
+qd_mask causes_nodes(const struct causes *all, enum cause_kind kind);
 
 #endif

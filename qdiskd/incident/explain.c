@@ -40,6 +40,7 @@ static const struct {
 	[CAUSE_DISK_SLOW] = { "disk-slow", "The quorum disk was slow for" },
 	[CAUSE_DISK_SPLIT] = { "disk-split", "The quorum disk did not show the writes of" },
 	[CAUSE_FENCE_REQUEST] = { "fence-request", "Fencing was requested for" },
+	[CAUSE_FENCE_DECISION] = { "fence-decision", "qdiskd decided to fence" },
 	[CAUSE_STALL] = { "stall", "qdiskd was stalled on" },
 	[CAUSE_COROSYNC] = { "corosync", "corosync was unavailable on" },
 	[CAUSE_HEURISTIC] = { "heuristic", "A heuristic failed on" },
@@ -238,6 +239,12 @@ static bool was_outvoted(const struct incident *i, const struct cause *c)
 	return false;
 }
 
+static void explain_decision(const struct incident *i, const struct timeline_event *e, char *text)
+{
+	ADD(" %s decided to fence %s at %s, because %s.", NAME(e->data.writer), NAME(e->data.node),
+	    TIME(e->at_ms), qd_fence_reason_text((enum qd_fence_reason)e->data.detail.reason));
+}
+
 static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
 {
 	const struct timeline_event *e = c->event, *restart = daemon_restart(i, c);
@@ -259,6 +266,8 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		    resource_manager());
 		return;
 	}
+	if (event_is(e, "fencing-decided "))
+		return; /* explain_other_decisions() gives the reason */
 	ADD(" Unknown:");
 	if (is_silent_member(i, c))
 		ADD(" %s writes no heartbeats but is still a corosync member, as after the loss of its storage path or a hang of qdiskd.",
@@ -364,6 +373,9 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 	case CAUSE_FENCE_REQUEST:
 		explain_request(i, c, text);
 		break;
+	case CAUSE_FENCE_DECISION:
+		explain_decision(i, c->event, text);
+		break;
 	case CAUSE_HEURISTIC:
 		explain_heuristic(i, c, text);
 		break;
@@ -371,6 +383,18 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 	case CAUSE_CLUSTER_STOP:
 		ADD(" qdiskd was stopped cleanly on %s at %s.", NAMES(c->nodes), START(c->event));
 		break;
+	}
+}
+
+/* Even if it is unknown why a node failed, it is known why qdiskd fenced it. */
+static void explain_other_decisions(const struct incident *i, const struct causes *all, char *text)
+{
+	for_each_node (id, causes_nodes(all, CAUSE_UNKNOWN) &
+				   ~causes_nodes(all, CAUSE_FENCE_DECISION)) {
+		const struct timeline_event *e = incident_event(i, id, "fencing-decided ");
+
+		if (e)
+			explain_decision(i, e, text);
 	}
 }
 
@@ -600,6 +624,13 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 	case CAUSE_FENCE_REQUEST:
 		ADD(" qdiskd is not told the reason; see `%s`.", history);
 		break;
+	case CAUSE_FENCE_DECISION:
+		if (c->event->data.detail.reason == QD_FENCE_REASON_UNREADABLE)
+			advise_on_disk(i, c, text);
+		else
+			ADD(" Find out why %s did not join; if it was booting, raise startup_fence_delay.",
+			    names);
+		break;
 	case CAUSE_HEURISTIC:
 		ADD(" Run the heuristic on %s to find out why it failed.", names);
 		break;
@@ -622,6 +653,8 @@ static const struct cause *cause_to_remedy(const struct causes *all)
 	const struct cause *first = main_cause(all);
 
 	for (const struct cause *c = all->cause; c < all->cause + all->count; c++) {
+		if (c->kind == CAUSE_FENCE_DECISION)
+			return c;
 		if (first->kind == CAUSE_HEURISTIC && (c->unlinked & first->nodes))
 			return c;
 	}
@@ -642,6 +675,7 @@ void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		if (c != first)
 			explain_cause(i, c, text);
 	}
+	explain_other_decisions(i, &all, text);
 	ADD("\nEffect:");
 	describe_effects(i, text);
 	ADD("\nAction:");

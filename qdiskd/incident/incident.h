@@ -12,7 +12,8 @@
 #define SILENCE "last-heartbeat node-dead node-timed-out "
 
 /** The events that show that the cluster has removed a node, or has tried to. */
-#define REMOVAL "node-evicted node-fenced fencing-failed fence-reported fence-confirmed "
+#define REMOVAL \
+	"node-evicted fencing-decided node-fenced fencing-failed fence-reported fence-confirmed "
 
 /** A run of consecutive events that starts with a failure. It points into its timeline. */
 struct incident {

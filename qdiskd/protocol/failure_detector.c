@@ -176,12 +176,6 @@ static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 	return timings_allow_early_verdict(s, peer_of(s, id)) ? silent_ms(s, id) : 0;
 }
 
-/* Return true if the peer was seen running, and has not shut down. */
-static bool heartbeats_expected(const struct qd_peer *m)
-{
-	return m->heartbeat_seen && !m->left_cleanly && state_is_active(m->block.state);
-}
-
 bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
@@ -222,39 +216,6 @@ bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id)
 		return false;
 	return s->cycle.start_ms >=
 	       m->read_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
-}
-
-/* A peer is normally fenced only if it was seen running. This exception lets a starting node end a wait
- * that would be long for a survivor lease, and endless for outage mode. */
-bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	const struct qd_peer *m = peer_of(s, id);
-	const struct peer_timings timings = advertised_timings(m, &s->params);
-	const uint64_t timeout_ms = timings.heartbeat_timeout_ms > timings.eviction_timeout_ms
-					    ? timings.heartbeat_timeout_ms
-					    : timings.eviction_timeout_ms;
-	const bool blocks = qd_has(qd_outage_blockers(s), id);
-
-	/* An unreadable slot may hide heartbeats. */
-	if (!m->block_valid || !m->readable || qd_has(s->cs.members, id))
-		return false;
-
-	/* Only the administrator can tell whether a node that has never used the disk exists at all. */
-	if (!m->block.incarnation)
-		return false;
-
-	/* The normal rules apply to a peer that was seen running, unless they consider it shut down. */
-	if (m->heartbeat_seen ? !blocks || heartbeats_expected(m)
-			      : !blocks && !(m->block.ext.flags & QD_EXT_SURVIVOR_LEASE))
-		return false;
-	if (s->cycle.start_ms < m->last_alive_ms + timeout_ms)
-		return false;
-
-	/* A peer that this node has not met since the boot may be booting too, or may only have lost its
-	 * path to the disk. It gets as long as for an ordinary vote. */
-	if (blocks && s->outdated.joined)
-		return true;
-	return now_ms - m->last_heartbeat_ms >= qd_guard_expiry_wait_ms(&s->guard, &s->params, id);
 }
 
 /* Return true if the peer has been without the disk for path_timeout, although it may be alive.

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Fencing decisions: which peers this node may fence, when it retries, and what a result means.
+/* Fencing operations: their start, their retries, and what a result means. No operation starts without
+ * a reason from qdiskd/protocol/fence_decision.c.
  *
  * The daemon runs the fence agents on QD_ACT_FENCE and reports the result. Poison-pill fencing
  * needs no agent. The pill is the eviction notice: a victim that reads it self-fences, and one that
@@ -8,151 +9,6 @@
  * the poison pill, qdisk-protocol(7), "Poison-pill fencing".
  */
 #include "internal.h"
-
-/* ---- When to fence ---- */
-
-/* Return true if every peer that holds back this node's bid is dead. If a live peer does so too,
- * its partition may be quorate, and this node must not fence. */
-static bool held_only_by_dead_peers(const struct qd_state *s, uint64_t now_ms)
-{
-	for_each_node (id, peers(s)) {
-		if (peer_blocks_takeover(s, id, now_ms) && !peer_of(s, id)->dead &&
-		    !peer_presumed_dead(s, id, now_ms))
-			return false;
-	}
-	return true;
-}
-
-bool qd_fences_with_quorum(const struct qd_state *s)
-{
-	if (!s->cs.connected || !s->cs.quorate)
-		return false;
-	return qd_in_outage_mode(s) || (qd_has(s->cs.members, s->master) && !s->elect.bidding);
-}
-
-/* Return true if this node fences in place of a master whose Pacemaker is stopped. That falls to the
- * member with the lowest ID whose Pacemaker is not. */
-static bool fences_for_master(const struct qd_state *s)
-{
-	if (s->role != QD_STATE_RUN || s->fencer == QD_FENCER_STOPPED || !qd_fences_with_quorum(s))
-		return false;
-	if (!qd_has(peers(s), s->master) ||
-	    !(peer_of(s, s->master)->block.ext.flags & QD_EXT_NO_FENCER))
-		return false;
-	for_each_node (id, s->cs.members & s->up & peers(s)) {
-		if (id < s->params.node_id && !(peer_of(s, id)->block.ext.flags & QD_EXT_NO_FENCER))
-			return false;
-	}
-	return true;
-}
-
-bool qd_fencing_left_to_master(const struct qd_state *s)
-{
-	return s->role != QD_STATE_MASTER && qd_has(peers(s), s->master) && !s->elect.bidding &&
-	       !qd_in_outage_mode(s) && !fences_for_master(s);
-}
-
-/* Return true if this node has a means of fencing that it may use now. */
-static bool fencer_is_usable(const struct qd_state *s)
-{
-	return s->fencer == QD_FENCER_READY ||
-	       (s->fencer == QD_FENCER_NEEDS_QUORUM && qd_fences_with_quorum(s));
-}
-
-/* Return true if the peer can be fenced, and its fencing is neither done nor in progress. */
-static bool fence_is_open(const struct qd_state *s, uint32_t id)
-{
-	const struct qd_peer *m = peer_of(s, id);
-
-	if (!(s->params.fencing && fencer_is_usable(s)) && !fence_is_requested(m))
-		return false;
-
-	/* An operation applies to an incarnation, which only the peer's block can provide. */
-	if (!m->block_valid && !qd_runs_without_disk(s))
-		return false;
-
-	/* Do not start a second operation, or retry if there is no means of fencing the peer. */
-	if (m->fence_op != QD_FENCE_OP_IDLE || peer_fabric_fenced(m))
-		return false;
-	return !peer_fenced(m) || qd_needs_first_hand_news(s, id);
-}
-
-/* Return true if this node may fence the peer now without having been asked to. */
-static bool may_fence_unrequested(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	const struct qd_peer *m = peer_of(s, id);
-
-	/* A block without an observed heartbeat may be left over from long ago. The exception is a
-	 * dead peer that would otherwise keep this node waiting. */
-	if (!m->heartbeat_seen && !peer_presumed_dead(s, id, now_ms))
-		return false;
-
-	/* The delay after the peer's failure, or the pause after a failed attempt, must be over. */
-	if (now_ms < m->fence_next_ms)
-		return false;
-	return !qd_fencing_suspended(s, now_ms) && !outage_delays_fencing(s, now_ms);
-}
-
-/* Return true if this node is master and must fence the peer in order to cast the vote.
- *
- * The guard refuses a grant for a new membership while the slot of a node outside it is unreadable,
- * because the slot may hide a voting mark. Such a mark expires only when the slot has not changed
- * for vote_expiry_wait and a survivor lease, so fencing ends the wait much earlier.
- * That also applies to a peer that had shut down, since it may have started again. */
-static bool unreadable_slot_blocks_vote(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	if (s->role != QD_STATE_MASTER || qd_guard_granted(&s->guard, now_ms))
-		return false;
-
-	/* The members do not need the vote. */
-	if (!cs_usable(&s->cs) || node_votes(&s->params, s->cs.members) >= s->cs.quorum)
-		return false;
-	if (now_ms < peer_of(s, id)->fence_next_ms || qd_fencing_suspended(s, now_ms))
-		return false;
-
-	/* If a peer that may be alive is in the way too, its partition may be quorate. */
-	if (qd_guard_conflicting_nodes(&s->guard, &s->params) & ~s->params.nodes)
-		return false;
-	for_each_node (other, peers(s)) {
-		if (guard_waits_for(s, other, now_ms) && !peer_of(s, other)->dead &&
-		    !peer_unreadable_and_absent(s, other))
-			return false;
-	}
-	return peer_unreadable_and_absent(s, id) &&
-	       qd_guard_mark_conflicts(&s->guard, &s->params, id);
-}
-
-/* Return true if this node must start to fence the peer now.
- *
- * A quorate master fences evicted peers and those that it was asked to fence. If its Pacemaker is
- * stopped, another member fences the peers that it has evicted. A bidder that has won the election
- * cannot become master while its bid is held back. If only dead peers hold it back, the bidder
- * fences them, because success ends that wait. It need not be quorate for that, and neither need a
- * master whose vote is blocked by an unreadable slot. */
-static bool fence_due(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	const struct qd_peer *m = peer_of(s, id);
-
-	if (!fence_is_open(s, id) || s->turn.over)
-		return false;
-	if (unreadable_slot_blocks_vote(s, id, now_ms))
-		return true;
-	if (!fence_is_requested(m) && !may_fence_unrequested(s, id, now_ms))
-		return false;
-	if (s->role == QD_STATE_MASTER)
-		return s->cs.connected && s->cs.quorate &&
-		       (fence_is_requested(m) || peer_evicted(m));
-	if (fences_for_master(s))
-		return peer_evicted(m);
-	if (!elect_won_but_held(s))
-		return false;
-
-	/* Without enough votes, fencing would only stop the nodes that may be quorate. */
-	if (qd_outage_blockers(s) &&
-	    node_votes(&s->params, s->cs.members) + s->params.votes < configured_quorum(&s->params))
-		return false;
-	return peer_blocks_takeover(s, id, now_ms) && held_only_by_dead_peers(s, now_ms);
-}
 
 /* ---- Results ---- */
 
@@ -332,26 +188,23 @@ static void poison_pill_step(struct qd_state *s, uint32_t id, const struct qd_in
 
 /* ---- Starting and advancing an operation ---- */
 
-static void fence_start(struct qd_state *s, uint32_t id, struct qd_actions *out)
+void fence_if_allowed(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
+	const enum qd_fence_reason reason = fence_decide(s, id, now_ms).reason;
 	struct qd_peer *m = peer_mut(s, id);
 	struct qd_action *a;
 
+	if (reason == QD_FENCE_REASON_NONE)
+		return;
 	s->outage.rejoined &= ~qd_bit(id);
 	fence_op_begin(m,
 		       s->params.poison_pill || m->fence_request == QD_FENCE_REQUEST_POISON_PILL);
-	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, 0);
+	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, reason);
 	if (m->fence_op == QD_FENCE_OP_POISON_PILL)
 		return;
 	a = action_add(out, QD_ACT_FENCE);
 	a->node = id;
 	a->incarnation = m->block.incarnation;
-}
-
-void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out)
-{
-	if (!s->params.poison_pill && fence_is_open(s, id))
-		fence_start(s, id, out);
 }
 
 void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
@@ -369,8 +222,7 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 	if (m->fence_op == QD_FENCE_OP_POISON_PILL && s->role != QD_STATE_MASTER &&
 	    !s->elect.bidding)
 		fence_op_cancel(m);
-	if (fence_due(s, id, in->now_ms) && !s->self.heartbeat_lapsed && !s->stop.wanted)
-		fence_start(s, id, out);
+	fence_if_allowed(s, id, in->now_ms, out);
 	if (m->fence_op == QD_FENCE_OP_POISON_PILL)
 		poison_pill_step(s, id, in, out);
 	if (s->role != QD_STATE_MASTER && !qd_in_outage_mode(s))
@@ -386,6 +238,7 @@ void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool poison_pill)
 {
 	const struct qd_peer *m;
+	enum qd_fence_status status;
 
 	if (!qd_has(s->params.nodes, id))
 		return QD_FENCE_STATUS_NO_SUCH_NODE;
@@ -413,29 +266,11 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id, bool 
 	    (m->fence_op == QD_FENCE_OP_AGENT && !poison_pill))
 		return QD_FENCE_STATUS_IN_PROGRESS;
 
-	/* Outage mode has no master, so any quorate node may fence. */
-	if (qd_in_outage_mode(s) && !poison_pill) {
-		if (!s->cs.quorate || s->stop.wanted)
-			return QD_FENCE_STATUS_NO_QUORUM;
-		return m->fence_op == QD_FENCE_OP_UNDEFINED ? QD_FENCE_STATUS_UNDEFINED
-							    : QD_FENCE_STATUS_ALLOWED;
-	}
-	if (s->role != QD_STATE_MASTER) {
-		if (s->master == 0)
-			return QD_FENCE_STATUS_NO_MASTER;
-		return peer_evicted(m) ? QD_FENCE_STATUS_MASTER_FENCES : QD_FENCE_STATUS_NOT_MASTER;
-	}
-
-	if (s->turn.over)
-		return QD_FENCE_STATUS_TURN_OVER;
-
-	/* A master whose heartbeat is overdue, or that is stopping, withdraws its vote. */
-	if (s->self.heartbeat_lapsed || s->stop.wanted)
-		return QD_FENCE_STATUS_NO_QUORUM;
-	if (!s->cs.connected || !s->cs.quorate)
-		return QD_FENCE_STATUS_NO_QUORUM;
-	if (!m->block_valid)
-		return QD_FENCE_STATUS_UNSEEN;
+	status = fence_decide(s, id, s->cycle.start_ms).request;
+	if (status != QD_FENCE_STATUS_ALLOWED)
+		return status;
+	if (poison_pill && qd_in_outage_mode(s))
+		return QD_FENCE_STATUS_NO_MASTER; /* only a master can write the pill */
 	if ((poison_pill || s->params.poison_pill) && !surely_armed(m))
 		return QD_FENCE_STATUS_UNARMED;
 	if (m->fence_op == QD_FENCE_OP_UNDEFINED && !poison_pill)

@@ -313,6 +313,12 @@ static inline bool peer_is_active(const struct qd_peer *m)
 	return m->block_valid && state_is_active(m->block.state) && !peer_evicted(m);
 }
 
+/** Return true if the peer was seen running, and has not shut down. */
+static inline bool heartbeats_expected(const struct qd_peer *m)
+{
+	return m->heartbeat_seen && !m->left_cleanly && state_is_active(m->block.state);
+}
+
 /** Return true if the peer's last daemon has stopped cleanly. CMAN records that as the state "none". */
 static inline bool peer_has_shut_down(const struct qd_peer *m)
 {
@@ -506,12 +512,6 @@ bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id);
  */
 bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms);
 
-/**
- * Return true if the peer cannot be declared dead, keeps this node waiting because of a survivor lease
- * or of outage mode, and has shown no sign of life for so long that it may be fenced.
- */
-bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t now_ms);
-
 /** Return true if the peer has been declared dead, is still silent, and is no longer a member. */
 bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);
 
@@ -667,17 +667,32 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
  */
 uint64_t stall_limit_ms(const struct qd_state *s);
 
+/* ---- qdiskd/protocol/fence_decision.c ---- */
+
+/** Whether this node may fence one peer. */
+struct fence_decision {
+	enum qd_fence_reason reason; /* why it may start now; QD_FENCE_REASON_NONE is a refusal */
+	/* QD_FENCE_STATUS_ALLOWED if this node may serve a request, and otherwise why it may not. */
+	enum qd_fence_status request;
+	/* QD_FENCE_REASON_RACE applies as soon as the peer's fence device has answered and this node's
+	 * round has come. */
+	bool races;
+};
+
+/**
+ * Decide whether this node may fence a peer. A reason other than a request or a race rests on the last
+ * read of the disk, so act on it only in the step that has processed that read.
+ */
+struct fence_decision fence_decide(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
 /* ---- qdiskd/protocol/fence.c ---- */
 
 /** Start, cancel or advance the fencing of one peer. Call this after a successful read. */
 void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
 		     struct qd_actions *out);
 
-/**
- * Run the fence agents for a peer without requiring the master role, for outage mode. Does nothing
- * if agents are not in use, or if the peer's fencing is done or in progress.
- */
-void fence_by_agent(struct qd_state *s, uint32_t id, struct qd_actions *out);
+/** Start to fence a peer if fence_decide() gives a reason. No other function starts an operation. */
+void fence_if_allowed(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out);
 
 /** Process the result of a fencing operation. Results for nodes that are not peers are ignored. */
 void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);

@@ -106,6 +106,23 @@ const char *qd_self_fence_text(enum qd_self_fence reason)
 	return reason < sizeof(texts) / sizeof(texts[0]) ? texts[reason] : "unknown";
 }
 
+const char *qd_fence_reason_text(enum qd_fence_reason reason)
+{
+	static const char *const texts[] = {
+		[QD_FENCE_REASON_NONE] = "unknown",
+		[QD_FENCE_REASON_REQUEST] = "its fencing was requested",
+		[QD_FENCE_REASON_DEAD] = "it was declared dead",
+		[QD_FENCE_REASON_UNDEAD] = "it kept running after its eviction",
+		[QD_FENCE_REASON_ABSENT] =
+			"it stayed absent, and might have been quorate without the disk",
+		[QD_FENCE_REASON_UNREADABLE] =
+			"it was absent, and its unreadable slot blocked the vote",
+		[QD_FENCE_REASON_RACE] = "both it and the quorum disk were unreachable",
+	};
+
+	return reason < sizeof(texts) / sizeof(texts[0]) ? texts[reason] : "unknown";
+}
+
 const char *qd_fence_status_text(enum qd_fence_status status)
 {
 	static const char *const texts[] = {
@@ -222,6 +239,9 @@ static size_t put_placeholder(char *text, size_t size, char which, const struct 
 		return (size_t)snprintf(text, size, "%s", criterion_text(msg->a));
 	case 'D':
 		return (size_t)snprintf(text, size, "%s", msg->c ? "write" : "read");
+	case 'F':
+		return (size_t)snprintf(text, size, "%s",
+					qd_fence_reason_text((enum qd_fence_reason)msg->b));
 	case 'L':
 		return (size_t)snprintf(text, size, "%u/%u; required=%u", (unsigned)msg->a,
 					(unsigned)(msg->b >> 32), (unsigned)msg->b);

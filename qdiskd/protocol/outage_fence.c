@@ -6,24 +6,6 @@
 /* The pause between two probes of the peer's fence device. */
 #define PROBE_PERIOD_MS 5000u
 
-/* Return the peer that this node must race to fence because it has lost the disk, or 0. */
-static uint32_t rival(const struct qd_state *s, uint64_t now_ms)
-{
-	const uint32_t id = qd_lowest(peers(s));
-
-	/* A maintenance window excuses only silence on the disk, and Pacemaker would fence this peer. */
-	if (!cs_usable(&s->cs) || s->stop.wanted || s->suspension.active)
-		return 0;
-	if (!disk_is_lost(s) || !qd_needs_first_hand_news(s, id) || survivor_lease_valid(s, now_ms))
-		return 0;
-
-	if (s->outdated.awaited)
-		return 0;
-
-	/* Like wait_for_all, this keeps two nodes from resetting each other after every boot. */
-	return s->outdated.joined ? id : 0;
-}
-
 /* Probe the rival's fence device until it answers, and then set the time for fencing.
  *
  * A request to a device that is out of reach would take effect when the network returns, and reset a
@@ -49,21 +31,14 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 	}
 }
 
-/* Return true if an attempt is in progress, or its result rules out another one for now or for good. */
-static bool attempt_is_excluded(const struct qd_peer *m, uint64_t now_ms)
-{
-	return m->fence_op != QD_FENCE_OP_IDLE || peer_fabric_fenced(m) ||
-	       now_ms < m->fence_next_ms;
-}
-
 /* Advance the race against the peer of a pair. After a failed attempt, the race begins again. */
 static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_race *race = &s->outage.race;
-	const uint32_t id = rival(s, in->now_ms);
+	const uint32_t id = qd_lowest(peers(s));
 	const bool scheduled = race->fence_ms != 0;
 
-	if (!id || attempt_is_excluded(peer_of(s, id), in->now_ms)) {
+	if (!id || !fence_decide(s, id, in->now_ms).races) {
 		*race = (struct qd_race){ 0 };
 		return;
 	}
@@ -77,16 +52,20 @@ static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_a
 		race_chance_ms(s, race->fence_ms > in->now_ms ? race->fence_ms : in->now_ms);
 	if (!scheduled)
 		logmsg_add(out, QD_LOGMSG_OUTAGE_RACE, id, race->fence_ms - in->now_ms, 0);
-	if (in->now_ms >= race->fence_ms)
-		fence_by_agent(s, id, out);
+	fence_if_allowed(s, id, in->now_ms, out);
 }
 
-/* A partition without the disk has no master, so each node serves its own requests. */
-static void requests_step(struct qd_state *s, struct qd_actions *out)
+/* A partition without the disk has no master, so each node serves its own requests. A request lapses
+ * with the quorum, or it would reset a node that has returned. */
+static void requests_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
-	for_each_node (id, s->outage.active && !s->stop.wanted ? peers(s) : 0) {
-		if (fence_is_requested(peer_of(s, id)))
-			fence_by_agent(s, id, out);
+	for_each_node (id, s->outage.active ? peers(s) : 0) {
+		if (!fence_is_requested(peer_of(s, id)) || qd_peer_being_fenced(peer_of(s, id)))
+			continue;
+		if (fence_decide(s, id, now_ms).reason == QD_FENCE_REASON_REQUEST)
+			fence_if_allowed(s, id, now_ms, out);
+		else
+			fence_request_drop(peer_mut(s, id));
 	}
 }
 
@@ -94,6 +73,6 @@ void outage_fence_step(struct qd_state *s, const struct qd_input *in, struct qd_
 {
 	if (!in->tick)
 		return;
-	requests_step(s, out);
+	requests_step(s, in->now_ms, out);
 	race_step(s, in, out);
 }

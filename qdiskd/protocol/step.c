@@ -418,6 +418,7 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 	score_apply(s, in);
 	suspension_apply(s, in);
 	s->fencer = in->fencing.fencer;
+	s->unclean = in->probe.progress.unfenced;
 
 	/* Any input may be the first one after a pause, so the deadlines are checked before it. */
 	if (!run_deadline_checks(s, in, out))

@@ -950,3 +950,19 @@ TEST(present_is_described_for_each_state_of_the_daemon, pair)
 	}
 	output_is_expected("incidents.txt");
 }
+
+/* ---- The reasons of qdiskd's own fencing ---- */
+
+static void fences_n2(double at_s, enum qd_fence_reason reason)
+{
+	put(at_s, 1, "fencing-decided", 2)->reason = (uint8_t)reason;
+	put(at_s + 3, 1, "node-fenced", 2);
+}
+
+CASE(fencing_after_the_startup_wait_has_a_cause, pair, heartbeats_until(100, 1),
+     heartbeats_until(100, 2), start(200, 1, QD_STARTED_BOOT),
+     fences_n2(500, QD_FENCE_REASON_ABSENT), assert_causes(1, "blackout?+fence-decision"))
+CASE(fencing_of_a_stopped_node_has_a_cause, pair, put(100, 2, "stopping", 2),
+     fences_n2(120, QD_FENCE_REASON_ABSENT), assert_causes(1, "stop+fence-decision"))
+CASE(fencing_has_a_reason_although_the_failure_has_none, pair, dies(100, 2, 1),
+     fences_n2(104, QD_FENCE_REASON_DEAD), assert_causes(1, "unknown"))

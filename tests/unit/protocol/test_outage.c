@@ -505,6 +505,35 @@ TEST(unreleased_node_fences_its_silent_peer_before_it_votes, boots_alone)
 	is(m.cast, 1);
 }
 
+#define fence_reason() (m.logmsg[QD_LOGMSG_FENCE_START].b)
+
+CASE(peer_that_was_never_seen_is_fenced_as_absent, boots_alone, cycles(LONG),
+     is(fence_reason(), QD_FENCE_REASON_ABSENT))
+CASE(failed_peer_is_fenced_as_dead, pair, nodes_die(2), cycles(LONG),
+     is(fence_reason(), QD_FENCE_REASON_DEAD))
+CASE(request_is_logged_as_the_reason, trio_outage, requests_fencing(3), ticks_without_disk(1),
+     is(fence_reason(), QD_FENCE_REASON_REQUEST))
+CASE(request_without_the_disk_lapses_with_the_quorum, trio_outage, requests_fencing(3), is_alone(),
+     ticks_without_disk(2), members_are(7), disk_fails_for_all(), is(m.fences, 0))
+
+/* The peer has shut down while the qdiskd of this node, but not its corosync, was stopped. */
+static void has_missed_the_shutdown(void)
+{
+	boots_alone();
+	m.s.params.startup_fence_delay_ms = INTERVAL;
+	m.s.outdated.was_quorate = m.s.outdated.joined = true;
+	m.in.cs.daemons = 1;
+	peer(2)->state = QD_STATE_NONE;
+	peer(2)->ext.flags |= QD_EXT_LEAVING;
+	cycles(2 * LONG);
+	is(m.fences, 0);
+}
+
+CASE(restarted_daemon_fences_a_stopped_peer_only_if_pacemaker_would, has_missed_the_shutdown,
+     m.in.probe.progress.unfenced = 2, cycles(LONG), is(m.fenced, 2))
+CASE(restarted_daemon_races_a_stopped_peer_only_if_it_has_run_since, has_missed_the_shutdown,
+     disk_fails_for_all(), is(probes(), 0), m.in.cs.daemons = 3, ticks_without_disk(1),
+     is(probes(), 1))
 CASE(unreleased_node_does_not_trust_a_shutdown_record, boots_alone, peer(2)->state = QD_STATE_NONE,
      peer(2)->ext.flags |= QD_EXT_LEAVING, cycles(LONG), is(m.votes[1], 0), is(m.fenced, 2))
 CASE(unreleased_node_fences_again_if_the_result_is_not_first_hand, boots_alone, cycles(LONG),

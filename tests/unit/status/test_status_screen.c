@@ -183,7 +183,8 @@ CASE(status_says_so_if_the_disk_does_not_show_the_last_node, setup, waits_for_no
 
 static void spares_n2(void)
 {
-	two_nodes();
+	setup();
+	waits_for_node_2(0);
 	snapshot.outdated = (struct status_outdated){ .awaited = qd_bit(2) };
 }
 
