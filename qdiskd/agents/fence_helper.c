@@ -130,6 +130,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_HISTORY, fence_pacemaker_history },
 		{ FENCE_TASK_METHODS, task_methods },
 		{ FENCE_TASK_WAIT, fence_pacemaker_wait },
+		{ FENCE_TASK_ACCEPT, fence_pacemaker_accept },
 		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
 		{ FENCE_TASK_SURVEY, task_survey },
 		{ FENCE_TASK_LINKS, task_links },

@@ -360,15 +360,15 @@ static size_t on_fence_missing(const struct request *q)
 
 /* Record a fencing operation of the node's current incarnation that the daemon has not run itself.
  * The daemon's own operation is no longer needed, and its result is ignored. */
-static void fenced_externally(const struct request *q, bool first_hand)
+static void fenced_externally(const struct request *q, enum qd_fence_result result, bool first_hand)
 {
 	struct qd_engine *engine = &q->d->engine;
 
 	fence_drop(&q->d->fence, q->id);
 	q->d->fencing.superseded |= qd_bit(q->id);
 	q->d->fencing.next[q->id - 1] = 0;
-	qd_engine_fenced(engine, q->id, engine->state.peer[q->id - 1].block.incarnation,
-			 q->command->result, first_hand);
+	qd_engine_fenced(engine, q->id, engine->state.peer[q->id - 1].block.incarnation, result,
+			 first_hand);
 	status_refresh(q->d);
 }
 
@@ -405,7 +405,7 @@ static size_t on_fence_done(const struct request *q)
 	report_outcome(q, "fence-reported", "success, reported by fence_qdisk or fence_node");
 
 	/* The agent may have begun before this daemon started. */
-	fenced_externally(q, /* first_hand */ false);
+	fenced_externally(q, q->command->result, /* first_hand */ false);
 
 	/* If the node runs on without its storage, the test of its devices puts that in the
 	 * status. */
@@ -440,44 +440,127 @@ static const char *why_it_may_be_running(const struct daemon *d)
 	return "its last heartbeat on the quorum disk is too recent, so it may be running";
 }
 
-/* An administrator confirms that the node is off. The reply is "NAME ID", for Pacemaker. If the node
- * may have newer data, the request must end with the word "discard". */
+/* No eviction notice applies to a slot that this daemon has never been able to read, so each node
+ * needs its own confirmation. */
+static bool never_readable(const struct request *q)
+{
+	const struct qd_peer *peer = peer_named(q);
+
+	return peer && (peer->slot_read || qd_runs_without_disk(&q->d->engine.state)) &&
+	       !peer->block_valid;
+}
+
+static bool confirmation_is_for_master(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+
+	return s->master && s->master != s->params.node_id && !never_readable(q);
+}
+
+/* Return true if a confirmation may give this partition its first quorum, with which Pacemaker would
+ * fence every node that its controller does not know to be down. */
+static bool startup_fencing_is_ahead(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+
+	if (q->d->pacemaker.survey.state == SURVEY_ABSENT ||
+	    q->d->engine.fencing.startup == QD_STARTUP_NOTHING_FENCES)
+		return false;
+	return s->outdated.awaited ||
+	       (s->params.startup_fence_delay_ms && !s->outdated.was_quorate);
+}
+
+/* Return true if Pacemaker's controller must accept the confirmation first. The fencer's success does
+ * not show that: a controller that has just started misses it, and one without a DC only notes it. */
+static bool controller_lacks_confirmation(const struct request *q)
+{
+	const struct survey survey =
+		pacemaker_watch_current(&q->d->pacemaker, q->d->engine.state.cs.members);
+
+	return startup_fencing_is_ahead(q) &&
+	       (survey.state != SURVEY_RUNNING || qd_has(survey.cluster.nodes.unclean, q->id));
+}
+
+/* Return the reason for which the node cannot be confirmed now, or NULL if it can. */
+static const char *confirmation_refusal(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+	const struct pacemaker_nodes *nodes = &q->d->pacemaker.survey.cluster.nodes;
+
+	if (peer_refusal(q) && !never_readable(q))
+		return peer_refusal(q);
+	if (qd_peer_may_be_running(s, q->id))
+		return why_it_may_be_running(q->d);
+	if (s->cs.connected && qd_has(s->cs.members, q->id))
+		return "corosync still lists it as a member, so it may be running; if it has just "
+		       "failed, try again in a few seconds";
+	if (startup_fencing_is_ahead(q) &&
+	    !qd_has(nodes->online & ~nodes->pending, s->params.node_id))
+		return "Pacemaker cannot accept the confirmation yet, and might fence the node later; "
+		       "start Pacemaker on this node, wait until it shows this node as online, and try again";
+	return NULL;
+}
+
+/* qdisk-tool gives a confirmation to both qdiskd and Pacemaker, so it may arrive twice. */
+static void confirmation_apply(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+	const bool known =
+		qd_fence_check(s, q->id, /* poison_pill */ false) == QD_FENCE_STATUS_DONE &&
+		!qd_peer_awaited(s, q->id) && fencing_confirmation_stands(q->d, q->id);
+
+	fencing_confirmed(q->d, q->id);
+	if (known)
+		return;
+	report_outcome(q, "fence-confirmed", "overridden by administrator intervention");
+	fenced_externally(q, QD_FENCE_SUCCESS, /* first_hand */ true);
+}
+
+/* An administrator confirms that the node is off, or runs neither cluster software nor services. If the
+ * node may have newer data, the request must end with the word "discard". The reply "ok" has the text
+ * "NAME ID", for Pacemaker. So has the reply "pacemaker", after which the client must give the
+ * confirmation to Pacemaker, and repeat the request. */
 static size_t on_fence_ack(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	const struct qd_peer *peer = peer_named(q);
+	const bool discards = qd_has(s->outdated.newer, q->id);
+	char text[QD_NODE_NAME_LEN + 200];
 
-	/* No eviction notice applies to a slot that this daemon has never been able to read, so each
-	 * node needs its own confirmation. */
-	const bool never_readable =
-		peer && (peer->slot_read || qd_runs_without_disk(s)) && !peer->block_valid;
-	char reason[QD_NODE_NAME_LEN + 200];
-
-	if (peer_refusal(q) && !never_readable)
-		return reply(q, "refused", peer_refusal(q));
-	if (qd_peer_may_be_running(s, q->id))
-		return reply(q, "refused", why_it_may_be_running(q->d));
-	if (s->cs.connected && qd_has(s->cs.members, q->id))
-		return reply(
-			q, "refused",
-			"corosync still lists it as a member, so it may be running; if it has just "
-			"failed, try again in a few seconds");
-	if (s->master && s->master != s->params.node_id && !never_readable) {
-		(void)snprintf(reason, sizeof(reason),
+	if (confirmation_refusal(q))
+		return reply(q, "refused", confirmation_refusal(q));
+	if (confirmation_is_for_master(q)) {
+		(void)snprintf(text, sizeof(text),
 			       "run this command on the master; the master is %s",
 			       daemon_node_name(q->d, s->master));
-		return reply(q, "refused", reason);
+		return reply(q, "refused", text);
 	}
-	if (qd_has(s->outdated.newer, q->id)) {
-		if (strcmp(q->rest, " discard") != 0)
-			return reply_outdated(q);
+	if (discards && strcmp(q->rest, " discard") != 0)
+		return reply_outdated(q);
+	(void)snprintf(text, sizeof(text), "%s %u", daemon_node_name(q->d, q->id), q->id);
+	if (controller_lacks_confirmation(q))
+		return reply(q, "pacemaker", text);
+	if (discards)
 		outdated_accept(q);
+	confirmation_apply(q);
+	return reply(q, "ok", text);
+}
+
+void control_tick(struct daemon *d)
+{
+	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
+		const struct request q = { .d = d, .id = id };
+
+		if (!fencing_confirmation_waits(d, id) || confirmation_refusal(&q))
+			continue;
+		if (controller_lacks_confirmation(&q))
+			continue;
+
+		/* The master hears of it from its own Pacemaker. */
+		if (confirmation_is_for_master(&q))
+			fencing_confirmed(d, id);
+		else
+			confirmation_apply(&q);
 	}
-	report_outcome(q, "fence-confirmed", "overridden by administrator intervention");
-	fencing_confirmed(q->d, q->id);
-	fenced_externally(q, /* first_hand */ true);
-	(void)snprintf(reason, sizeof(reason), "%s %u", daemon_node_name(q->d, q->id), q->id);
-	return reply(q, "ok", reason);
 }
 
 /* If the node's fence devices are recorded as failing, schedule a test. Return true if one will run. */
@@ -575,7 +658,7 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 		{ .word = "fence-power", .handler = on_fence_power },
 		{ .word = "fence-list", .handler = on_fence_list },
 		{ .word = "fence-missing", .handler = on_fence_missing },
-		{ .word = "fence-ack", .handler = on_fence_ack, .result = QD_FENCE_SUCCESS },
+		{ .word = "fence-ack", .handler = on_fence_ack },
 		{ .word = "fence-done", .handler = on_fence_done, .result = QD_FENCE_SUCCESS },
 		{ .word = "fence-done-fabric",
 		  .handler = on_fence_done,

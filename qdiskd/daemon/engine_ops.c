@@ -175,7 +175,7 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	values_check(d, now_ms);
 	problems_log(d, now_ms);
 	status_publish(&d->status_threads, &d->snapshot);
-	fencing_track_peers(d, state, wall_s);
+	fencing_track_peers(d, state);
 	events_check_corosync(d, state);
 }
 

@@ -6,7 +6,6 @@
 #include "fencing.h"
 
 #include <assert.h>
-#include <stdlib.h>
 #include <sys/param.h>
 #include <syslog.h>
 
@@ -33,12 +32,14 @@ static qd_mask possibly_present(const struct node_returns *r, const struct qd_st
 	return s->cs.members;
 }
 
-static void returns_update(struct node_returns *r, const struct qd_state *s)
+static void returns_update(struct fencing *f, const struct qd_state *s)
 {
+	struct node_returns *r = &f->returns;
+
 	if (s->cs.membership_count != r->latest) {
 		for_each_node (id, possibly_present(r, s)) {
 			r->present_in[id - 1] = s->cs.membership_count;
-			r->present_ms[id - 1] = daemon_now_ms();
+			f->life[id - 1].returned_ms = daemon_now_ms();
 		}
 		r->latest = s->cs.membership_count;
 		r->members = s->cs.members;
@@ -62,91 +63,82 @@ bool fencing_may_be_outdated(struct daemon *d, uint32_t node_id)
 	struct node_returns *r = &d->fencing.returns;
 
 	/* No cycle may have ended since the last change of the membership. */
-	returns_update(r, &d->engine.state);
+	returns_update(&d->fencing, &d->engine.state);
 	if (!d->engine.state.cs.connected || !r->covered[node_id - 1])
 		return true;
 	return r->present_in[node_id - 1] > r->covered[node_id - 1];
 }
 
+/* ---- News from Pacemaker and from administrators ---- */
+
+static void life_update(struct peer_life *life, const struct qd_peer *m)
+{
+	if (life->incarnation != m->block.incarnation)
+		life->returned_ms = daemon_now_ms();
+	life->incarnation = m->block.incarnation;
+
+	/* A heartbeat may be read long after it was written, as when the disk has stalled. It only
+	 * proves that the peer has run since the previous one was read. */
+	if (m->heartbeat_seen && m->last_heartbeat_ms > life->heartbeat_ms) {
+		life->alive_ms = MAX(life->alive_ms, life->heartbeat_ms);
+		life->heartbeat_ms = m->last_heartbeat_ms;
+	}
+	if (m->survived_fencing)
+		life->alive_ms = MAX(life->alive_ms, life->heartbeat_ms);
+	life->alive_ms = MAX(life->alive_ms, m->last_traffic_ms);
+}
+
+/* Return true if the news is newer than the peer's last return, and the peer has not outlived it. */
+static bool news_counts(struct daemon *d, uint32_t id, const struct news_item *news)
+{
+	struct peer_life *life = &d->fencing.life[id - 1];
+
+	/* No cycle may have ended since the last change. */
+	returns_update(&d->fencing, &d->engine.state);
+	life_update(life, &d->engine.state.peer[id - 1]);
+	return news->ended_after_ms > life->returned_ms && news->heard_ms > life->alive_ms;
+}
+
+bool fencing_confirmation_stands(struct daemon *d, uint32_t node_id)
+{
+	const uint64_t at_ms = d->fencing.confirmed_ms[node_id - 1];
+	const struct news_item accepted = { .ended_after_ms = at_ms, .heard_ms = at_ms };
+
+	return news_counts(d, node_id, &accepted);
+}
+
+void fencing_on_news(struct daemon *d, uint32_t node_id)
+{
+	const struct news_item *news = &d->fence_news.fenced[node_id - 1];
+
+	if (fencing_confirmation_stands(d, node_id) || fencing_confirmation_waits(d, node_id)) {
+		fence_heard(&d->fence, node_id, FENCE_NEWS_CONFIRMED);
+		return;
+	}
+	if (!news_counts(d, node_id, news))
+		return;
+
+	/* The device may have cut the power before the peer returned. */
+	if (news->began_after_ms <= d->fencing.life[node_id - 1].returned_ms) {
+		if (qd_needs_first_hand_news(&d->engine.state, node_id))
+			return;
+		d->fencing.first_hand &= ~qd_bit(node_id);
+	}
+	fence_heard(&d->fence, node_id, FENCE_NEWS_FENCED);
+}
+
+bool fencing_confirmation_waits(struct daemon *d, uint32_t node_id)
+{
+	const struct news_item *news = &d->fence_news.confirmed[node_id - 1];
+
+	return news->heard_ms > d->fencing.confirmed_ms[node_id - 1] &&
+	       news_counts(d, node_id, news);
+}
+
 void fencing_confirmed(struct daemon *d, uint32_t node_id)
 {
+	d->fencing.confirmed_ms[node_id - 1] = daemon_now_ms();
 	returns_cover(&d->fencing.returns, node_id, d->engine.state.cs.membership_count);
-}
-
-/* ---- First-hand results ---- */
-
-/* The pause between two reads of the history, until one has shown no pending operation. */
-#define HISTORY_PERIOD_MS 2000u
-
-static bool history_is_first_hand(const struct history_watch *w)
-{
-	return w->idle_ms > w->returned_ms && w->idle_s;
-}
-
-static void history_was_idle(struct history_watch *w, uint64_t idle_ms)
-{
-	w->idle_ms = idle_ms;
-	w->idle_s = 0;
-}
-
-static void on_history_message(void *arg, enum fence_msg kind, const char *text)
-{
-	struct history_watch *w = arg;
-
-	if (kind == FENCE_MSG_RESULT && (strtoul(text, NULL, 10) & FENCE_HISTORY_IDLE))
-		history_was_idle(w, w->read_ms);
-}
-
-static void on_history_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
-{
-	(void)arg, (void)outcome, (void)now_ms; /* the result has arrived as a message */
-}
-
-static void history_read_start(struct daemon *d, uint32_t id, uint64_t now_ms)
-{
-	struct history_watch *w = &d->fencing.history;
-	const struct fence_task task =
-		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
-
-	w->read_ms = now_ms;
-	w->helper = (struct fence_helper){ .on_message = on_history_message,
-					   .done = on_history_done,
-					   .arg = w };
-
-	/* After a failure, the read is simply repeated. */
-	(void)fence_helper_start(&w->helper, &d->runner, FENCE_TASK_PROBE_HISTORY, &task, now_ms);
-}
-
-/* Notice each return of the peer of a pair, and then read the history until no operation is pending. */
-static void history_watch(struct daemon *d, const struct qd_state *s, uint32_t id, uint64_t wall_s)
-{
-	struct history_watch *w = &d->fencing.history;
-	const enum survey_state pacemaker = d->pacemaker.survey.state;
-	const uint64_t now_ms = daemon_now_ms();
-
-	if (w->incarnation != s->peer[id - 1].block.incarnation)
-		w->returned_ms = now_ms;
-	w->incarnation = s->peer[id - 1].block.incarnation;
-	w->returned_ms = MAX(w->returned_ms, d->fencing.returns.present_ms[id - 1]);
-	if (w->idle_ms && !w->idle_s)
-		w->idle_s = MAX(wall_s, d->fencing.heartbeats.latest_s) + 1;
-	if (history_is_first_hand(w) || w->helper.running)
-		return;
-	if (pacemaker == SURVEY_ABSENT || pacemaker == SURVEY_STOPPED)
-		history_was_idle(w, now_ms); /* a fencer that does not run has no operation */
-	else if (now_ms >= w->read_ms + HISTORY_PERIOD_MS)
-		history_read_start(d, id, now_ms);
-}
-
-/* Return the time from which a success in Pacemaker's history counts, or 0 if none does. */
-static uint64_t history_counts_from_s(const struct daemon *d, uint32_t id)
-{
-	const uint64_t alive_s = d->fencing.heartbeats.heartbeat_s[id - 1];
-
-	/* An operation that was pending at the peer's return has ended before the history was idle. */
-	if (alive_s && history_is_first_hand(&d->fencing.history))
-		return MAX(alive_s, d->fencing.history.idle_s);
-	return qd_needs_first_hand_news(&d->engine.state, id) ? 0 : alive_s;
 }
 
 /* ---- Operations ---- */
@@ -160,32 +152,35 @@ static bool leaves_off(const struct daemon *d, uint32_t node_id, uint64_t incarn
 						     : d->pacemaker.survey.action_off;
 }
 
-/* In outage mode, the other partition may have quorum too. */
-static bool dropped_by_quorum(const struct qd_state *s, uint32_t node_id)
+/* Return true if the first attempt can be left to Pacemaker's controller. In outage mode, the other
+ * partition may have quorum too. */
+static bool dropped_by_quorum(const struct daemon *d, uint32_t node_id)
 {
+	const struct qd_state *s = &d->engine.state;
+
+	if (!d->fence_news.listening || s->peer[node_id - 1].fence_attempts > 1)
+		return false;
 	return qd_fences_with_quorum(s) && !qd_in_outage_mode(s) && !qd_has(s->cs.members, node_id);
 }
 
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
-					 .since_s = history_counts_from_s(d, node_id),
+					 .was_pending = qd_has(d->fence_news.pending, node_id),
 					 .leave_off = leaves_off(d, node_id, incarnation),
 					 .has_quorum = qd_fences_with_quorum(&d->engine.state),
-					 .dropped_by_quorum =
-						 dropped_by_quorum(&d->engine.state, node_id) };
+					 .dropped_by_quorum = dropped_by_quorum(d, node_id) };
 
 	assert(node_id >= 1);
 	assert(node_id <= QD_NODE_MAX);
 	d->fencing.running[node_id - 1] = incarnation;
 	d->fencing.superseded &= ~qd_bit(node_id);
-	d->fencing.first_hand &= ~qd_bit(node_id);
-	if (!seen.since_s || history_is_first_hand(&d->fencing.history))
-		d->fencing.first_hand |= qd_bit(node_id);
+	d->fencing.first_hand |= qd_bit(node_id);
 	d->fencing.returns.started_in[node_id - 1] = d->engine.state.cs.membership_count;
 	if (fence_start(&d->fence, node_id, &seen) != 0)
 		log_line(LOG_ERR, "cannot start fencing node %s",
 			 QD_NODE_TEXT(&d->cs_config, node_id));
+	fencing_on_news(d, node_id);
 }
 
 void fencing_request(void *ctx, uint32_t node_id, uint64_t incarnation)
@@ -277,32 +272,14 @@ static void operation_expire(struct daemon *d, const struct qd_state *s, uint32_
 		fence_drop(&d->fence, id);
 }
 
-/* Return the time before which no fencing in Pacemaker's history counts, or 0 if none does. */
-static uint64_t last_alive_ms(const struct daemon *d, const struct qd_state *s, uint32_t id)
+void fencing_track_peers(struct daemon *d, const struct qd_state *state)
 {
-	const struct qd_peer *m = &s->peer[id - 1];
-	uint64_t alive_ms = m->heartbeat_seen ? m->last_heartbeat_ms : 0;
-
-	/* During a disk outage, the peer may have been fenced and have rebooted since its last
-	 * heartbeat. Use its last sign of life over corosync if that is newer. */
-	if (qd_runs_without_disk(s) && m->last_traffic_ms > m->last_heartbeat_ms)
-		alive_ms = m->last_traffic_ms;
-
-	/* The peer may also have returned without qdiskd. */
-	return alive_ms ? MAX(alive_ms, d->fencing.returns.present_ms[id - 1]) : 0;
-}
-
-void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s)
-{
-	returns_update(&d->fencing.returns, state);
+	returns_update(&d->fencing, state);
 	for_each_node (id, state->params.nodes & ~qd_bit(state->params.node_id)) {
 		const struct qd_peer *m = &state->peer[id - 1];
 
-		if (state->params.outage_mode && state->params.node_count == 2)
-			history_watch(d, state, id, wall_s);
-		fence_heartbeats_record(&d->fencing.heartbeats, id, last_alive_ms(d, state, id));
+		life_update(&d->fencing.life[id - 1], m);
 		request_expire(d, id, m);
 		operation_expire(d, state, id);
 	}
-	fence_heartbeats_read_done(&d->fencing.heartbeats, wall_s);
 }

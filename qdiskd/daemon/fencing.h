@@ -28,30 +28,19 @@ struct requested_action {
 struct node_returns {
 	uint32_t latest; /* the last membership that has been examined */
 	qd_mask members; /* its members */
-	/* The last membership in which the node was, or may have been, part of the cluster, and when
-	 * that was noticed (CLOCK_BOOTTIME). */
+	/* The last membership in which the node was, or may have been, part of the cluster. */
 	uint32_t present_in[QD_NODE_MAX];
-	uint64_t present_ms[QD_NODE_MAX];
 	/* The last membership that a recorded fencing of the node is known not to precede. */
 	uint32_t covered[QD_NODE_MAX];
 	uint32_t started_in[QD_NODE_MAX]; /* where the running operation began */
 };
 
-/**
- * The evidence that an operation in Pacemaker's history has begun after the peer of a pair last
- * returned. The history only shows when an operation has ended, so this daemon must have seen it without
- * a pending one since then. Times are CLOCK_BOOTTIME.
- */
-struct history_watch {
-	struct fence_helper helper;
-	uint64_t incarnation; /* the peer's, as last read */
+/** What news of a peer must be newer than. Times are CLOCK_BOOTTIME, and never decrease. */
+struct peer_life {
 	uint64_t
-		returned_ms; /* when the peer last joined or began an incarnation, as noticed here */
-	uint64_t read_ms;    /* when the last read of the history began */
-	uint64_t idle_ms;    /* the same, for the last read that showed no pending operation */
-	/* The first second of the wall clock that began after that read had ended; 0 until it is known.
-	 * The history has whole seconds, so an earlier entry may be from before the read. */
-	uint64_t idle_s;
+		returned_ms; /* when it was last noticed to begin an incarnation, or possibly to join */
+	uint64_t alive_ms;		    /* it has certainly run after this time */
+	uint64_t incarnation, heartbeat_ms; /* as last examined */
 };
 
 /** The daemon's record of fencing. Arrays are at [node ID - 1]. All zero is the initial state. */
@@ -63,10 +52,10 @@ struct fencing {
 		requested[QD_NODE_MAX]; /* the one that Pacemaker is still waiting for; 0 if none */
 	qd_mask superseded; /* the nodes whose running operation is no longer of interest */
 	qd_mask first_hand; /* the nodes for which a success of that operation is first-hand news */
-	struct history_watch history;
+	struct peer_life life[QD_NODE_MAX];
+	uint64_t confirmed_ms[QD_NODE_MAX]; /* see fencing_confirmed() */
 	struct requested_action action[QD_NODE_MAX];
 	struct node_returns returns;
-	struct fence_heartbeats heartbeats;
 	struct fence_log_limit log_limit;
 };
 
@@ -92,13 +81,21 @@ void fencing_on_event(int fd, void *data);
  */
 bool fencing_may_be_outdated(struct daemon *d, uint32_t node_id);
 
-/** Note that an administrator has just confirmed that the peer is off. */
+/** Callback of fence_news_tick(): give the news to the peer's operation, if it counts. */
+void fencing_on_news(struct daemon *d, uint32_t node_id);
+
+/** Return true if Pacemaker has reported a confirmation for the peer that still counts, and that is
+ * newer than the last call of fencing_confirmed(). */
+bool fencing_confirmation_waits(struct daemon *d, uint32_t node_id);
+
+/** Note that the daemon has just accepted an administrator's confirmation that the peer is down. */
 void fencing_confirmed(struct daemon *d, uint32_t node_id);
 
-/**
- * Track each peer's last sign of life and notice fenced nodes that have come back. Call this after
- * each cycle. `wall_s` is the wall-clock time in seconds.
- */
-void fencing_track_peers(struct daemon *d, const struct qd_state *state, uint64_t wall_s);
+/** Return true if the peer has neither returned nor shown a sign of life since fencing_confirmed(). */
+bool fencing_confirmation_stands(struct daemon *d, uint32_t node_id);
+
+/** Track each peer's last sign of life and notice fenced nodes that have come back. Call this after
+ * each cycle. */
+void fencing_track_peers(struct daemon *d, const struct qd_state *state);
 
 #endif

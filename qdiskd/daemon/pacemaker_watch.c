@@ -144,7 +144,7 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 
 	(void)outcome;
 	w->survey_ms = now_ms;
-	w->old_membership = w->old_membership && w->outdated;
+	w->superseded = w->superseded && w->outdated;
 	if (!w->received)
 		w->survey.guests = QD_GUESTS_UNKNOWN;
 	if (w->survey.state == SURVEY_ABSENT)
@@ -261,7 +261,7 @@ void pacemaker_watch_tick(struct daemon *d)
 
 	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT) {
 		change_record(w, now_ms);
-		w->old_membership = true;
+		w->superseded = true;
 	}
 	w->members = d->cs_state.members;
 	if (!w->helper.running && survey_due(w, now_ms))

@@ -15,7 +15,7 @@ struct pacemaker_watch {
 	uint64_t survey_ms;   /* when it ended, or when the daemon started */
 	struct fence_helper helper;
 	bool received;	     /* the running helper has sent its survey */
-	bool old_membership; /* `survey` was started before the membership last changed */
+	bool superseded;     /* `survey` was started before the last new membership or refresh */
 	bool outdated;	     /* something has changed since the last survey started */
 	uint64_t changed_ms; /* when the CIB file or the membership last changed */
 	uint64_t moved_ms;   /* when a survey last found that nodes or services had changed */
@@ -31,14 +31,21 @@ void pacemaker_watch_begin(struct daemon *d);
 /** Start a survey if one is due, and pass the settings to the engine. Call this at each tick. */
 void pacemaker_watch_tick(struct daemon *d);
 
+/** Distrust the latest survey until a new one has been taken. `now_ms` is CLOCK_BOOTTIME. */
+static inline void pacemaker_watch_refresh(struct pacemaker_watch *watch, uint64_t now_ms)
+{
+	watch->outdated = watch->superseded = true;
+	watch->moved_ms = now_ms;
+}
+
 /** Return the latest survey for the status. A survey of a running Pacemaker counts as SURVEY_PENDING
- * if it is older than corosync's membership, which is `members`. */
+ * if it is older than the last refresh or than corosync's membership, which is `members`. */
 static inline struct survey pacemaker_watch_current(const struct pacemaker_watch *watch,
 						    qd_mask members)
 {
 	struct survey survey = watch->survey;
 
-	if (survey.state == SURVEY_RUNNING && (watch->old_membership || watch->members != members))
+	if (survey.state == SURVEY_RUNNING && (watch->superseded || watch->members != members))
 		survey.state = SURVEY_PENDING;
 	return survey;
 }

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/param.h>
 #include <syslog.h>
-#include <time.h>
 
 #include "clock.h"
 #include "context.h"
@@ -79,24 +78,20 @@ static void on_race_message(void *arg, enum fence_msg kind, const char *text)
 	qd_engine_probed(&d->engine, d->probes.found);
 }
 
-/* The result is a mask of enum fence_history_flag, and the limit for an operation in ms. */
+/* See FENCE_TASK_PROBE_HISTORY for the result. */
 static void on_history_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct probe_history *h = &((struct daemon *)arg)->probes.history;
-	unsigned long flags;
+	bool idle;
 	char *limit;
 
 	if (kind != FENCE_MSG_RESULT) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
-	flags = strtoul(text, &limit, 10);
+	idle = strtoul(text, &limit, 10) != 0;
 	h->limit_ms = MAX(h->limit_ms, (uint32_t)strtoul(limit, NULL, 10));
-	if (flags & FENCE_HISTORY_FENCED)
-		h->fenced |= qd_bit(h->node);
-	if (flags & FENCE_HISTORY_FAILED)
-		h->failed |= qd_bit(h->node);
-	if (flags & FENCE_HISTORY_IDLE)
+	if (idle)
 		h->idle_ms[h->node - 1] = h->read_ms;
 }
 
@@ -112,7 +107,6 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 		fence_task_of(&d->config, node_id, d->params.node_id, daemon_node_name(d, node_id));
 	int rc;
 
-	task.since_s = d->probes.begun_s;
 	*helper = (struct fence_helper){
 		.on_message = helper == &d->probes.device ? on_device_message : on_message,
 		.done = on_done,
@@ -183,14 +177,24 @@ static void probes_start(struct daemon *d, const struct qd_partition *partition)
 	probes_cancel(d);
 	p->found.id = partition->probe_id;
 	p->found.results = 0;
-	p->begun_s = (uint64_t)time(NULL);
+	p->begun_ms = daemon_now_ms();
 	device_probe_start(d, partition->probe_target);
 	helper_start(d, &p->network, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
 	helper_start(d, &p->pacemaker, FENCE_TASK_PROBE_PACEMAKER, d->params.node_id);
 }
 
+/* Return the separated nodes whose item in `news` is from after the start of the probes. */
+static qd_mask reported_nodes(const struct daemon *d, const struct news_item *news)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, d->engine.state.partition.separated)
+		nodes |= news[id - 1].heard_ms > d->probes.begun_ms ? qd_bit(id) : 0;
+	return nodes;
+}
+
 /* Return the nodes outside the membership that Pacemaker has to fence. The survey can be seconds
- * old, so a success in the history overrides it. */
+ * old, so news of a success overrides it. */
 static qd_mask unfenced_nodes(const struct daemon *d)
 {
 	const struct pacemaker_nodes *nodes = &d->pacemaker.survey.cluster.nodes;
@@ -198,7 +202,8 @@ static qd_mask unfenced_nodes(const struct daemon *d)
 
 	if (daemon_now_ms() - d->pacemaker.changed_ms >= UNNOTICED_MS)
 		unfenced |= nodes->online;
-	return unfenced & ~d->engine.state.cs.members & ~d->probes.history.fenced;
+	return unfenced & ~d->engine.state.cs.members & ~reported_nodes(d, d->fence_news.fenced) &
+	       ~reported_nodes(d, d->fence_news.confirmed);
 }
 
 /* Read Pacemaker's fencing history for one of these nodes after the other. */
@@ -223,7 +228,7 @@ static void progress_update(struct daemon *d)
 	struct qd_fence_progress progress = {
 		.unfenced = unfenced,
 		.freezes = survey->cluster.freezes && !survey->needs_quorum,
-		.has_failed = (h->failed & targets) != 0,
+		.has_failed = (reported_nodes(d, d->fence_news.failed) & targets) != 0,
 		.idle_ms = targets ? UINT64_MAX : 0,
 	};
 

@@ -25,7 +25,6 @@ struct probe_history {
 	struct fence_helper helper;
 	uint32_t node;		       /* the node whose history is being read, or was read last */
 	uint64_t read_ms;	       /* when that read began */
-	qd_mask fenced, failed;	       /* the nodes for which an operation has ended that way */
 	uint64_t idle_ms[QD_NODE_MAX]; /* the start of the last read without a pending operation */
 	uint32_t limit_ms; /* the longest time that an operation may take; 0 if unknown */
 };
@@ -39,7 +38,7 @@ struct probes {
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
 	uint64_t race_login_ms; /* when it last logged in */
 	uint32_t race_pause_ms; /* from then until the next login; 0 before the first of a race */
-	uint64_t begun_s;	/* wall clock when the probes were started */
+	uint64_t begun_ms;	/* when the probes were started */
 	struct probe_history history;
 	uint64_t login_allowed_ms[PROBE_LOGINS_MAX]; /* when each login may be used again */
 };

@@ -185,7 +185,8 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, const s
 		f->has_device = now->agent[0] != '\0';
 		if (f->has_device)
 			(void)snprintf(f->by, sizeof(f->by), "%.31s", now->agent);
-		else if (now->stage == FENCE_STAGE_JOIN || now->stage == FENCE_STAGE_PACEMAKER)
+		else if (now->stage == FENCE_STAGE_JOIN || now->stage == FENCE_STAGE_PACEMAKER ||
+			 now->stage == FENCE_STAGE_ACCEPT)
 			(void)snprintf(f->by, sizeof(f->by), "Pacemaker");
 		f->method = now->method;
 		f->device = now->device;

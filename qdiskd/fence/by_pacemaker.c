@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Have Pacemaker fence a node, and decide what its success proves.
  *
- * A node is fenced only once. A success since the node's last heartbeat is therefore accepted, and a
- * pending operation is waited for. A second request would not do: the fencer merges two requests
+ * A node is fenced only once, so a pending operation is waited for. The daemon hears its result
+ * (daemon/fence_news.h), and ends a task that waits as soon as the node is fenced.
+ *
+ * A second request would not do in place of that wait: the fencer merges two requests
  * only if their actions are equal, and it turns a reboot through several devices into "off" and
  * "on". See qdisk-protocol(7), "Fencing". */
 #include "session.h"
@@ -19,6 +21,9 @@
 
 /* The pause between two reads of the history while an operation is pending. */
 #define PENDING_POLL_MS 200
+
+/* How long the daemon may take to hear the result of an operation that has ended. */
+#define NEWS_WAIT_MS 1000
 
 /* How long Pacemaker's controller may take to request a fencing itself. It has to elect a DC, and
  * sleeps for a second, sometimes twice, before it runs the scheduler. */
@@ -142,42 +147,36 @@ static void failure_log(const struct fence_session *s, const struct runner_job *
 	fence_log_output(s, PACEMAKER_FENCE_TOOL, "", &job->result);
 }
 
-static int history_read(struct fence_session *s, uint64_t limit_ms, struct pacemaker_history *ret)
+/* When an operation has just ended, give the daemon the time to end this task. */
+static int history_read(struct fence_session *s, uint64_t limit_ms, bool *ret_pending)
 {
-	/* Without the time of the last heartbeat, no success can be shown to be recent. */
-	const uint64_t since_s = s->task.since_s ? s->task.since_s : UINT64_MAX;
+	const char *name = fence_session_cib_name(s);
+	const int code = pacemaker_history_fetch(&s->runner, name, limit_ms, ret_pending);
 
-	return pacemaker_history_fetch(&s->runner, fence_session_cib_name(s), since_s, limit_ms,
-				       ret);
+	if (code == 0 && s->task.was_pending && !*ret_pending)
+		clock_pause(NEWS_WAIT_MS);
+	s->task.was_pending = *ret_pending;
+	return code;
 }
 
-static enum fence_outcome history_outcome(struct fence_session *s,
-					  const struct pacemaker_history *history)
+enum fence_outcome fence_pacemaker_accept(struct fence_session *s)
 {
-	const enum fence_outcome outcome =
-		history->confirmed ? FENCE_POWERED_OFF : success_outcome(s);
+	const enum fence_outcome outcome = success_outcome(s);
 
 	result_log(s, fence_outcome_text(outcome));
-	if (outcome != FENCE_FAILED)
-		fence_log(
-			s, FENCE_MSG_STEP,
-			"fence %s: Pacemaker has fenced the node since its last heartbeat, so it is not fenced again",
-			s->task.name);
 	return outcome;
 }
 
 enum fence_outcome fence_pacemaker_history(struct fence_session *s)
 {
-	struct pacemaker_history history;
+	bool pending;
 
-	if (history_read(s, HISTORY_TIMEOUT_MS, &history) < 0)
+	if (history_read(s, HISTORY_TIMEOUT_MS, &pending) < 0)
 		fence_log(
 			s, FENCE_MSG_REASON,
 			"fence %s: Pacemaker did not report within %u ms whether it is fencing the node; qdiskd proceeds, so the node may be fenced twice",
 			s->task.name, HISTORY_TIMEOUT_MS);
-	if (history.pending)
-		return FENCE_PENDING;
-	return history.fenced ? history_outcome(s, &history) : FENCE_UNDEFINED;
+	return pending ? FENCE_PENDING : FENCE_UNDEFINED;
 }
 
 /* ---- Fencing ---- */
@@ -204,17 +203,10 @@ static uint64_t operation_limit_ms(struct fence_session *s)
 
 enum fence_outcome fence_pacemaker_progress(struct fence_session *s)
 {
-	struct pacemaker_history history;
-	const int code = history_read(s, s->task.base_timeout_ms, &history);
-	unsigned flags = 0;
+	bool pending;
+	const int code = history_read(s, s->task.base_timeout_ms, &pending);
 
-	if (code == 0 && !history.pending)
-		flags |= FENCE_HISTORY_IDLE;
-	if (history.fenced)
-		flags |= FENCE_HISTORY_FENCED;
-	if (history.failures)
-		flags |= FENCE_HISTORY_FAILED;
-	fence_log(s, FENCE_MSG_RESULT, "%u %u", flags,
+	fence_log(s, FENCE_MSG_RESULT, "%d %u", code == 0 && !pending,
 		  (unsigned)MIN(operation_limit_ms(s), UINT32_MAX));
 	return FENCE_SUCCEEDED;
 }
@@ -223,18 +215,17 @@ enum fence_outcome fence_pacemaker_progress(struct fence_session *s)
 enum fence_outcome fence_pacemaker_wait(struct fence_session *s)
 {
 	const uint64_t end_ms = clock_now_ms() + operation_limit_ms(s);
-	struct pacemaker_history history;
+	bool pending;
 
 	fence_log(s, FENCE_MSG_STEP,
 		  "fence %s: Pacemaker is already fencing the node; waiting for the result",
 		  s->task.name);
+	s->task.was_pending = true;
 	do {
 		clock_pause(PENDING_POLL_MS);
-		(void)history_read(s, s->task.base_timeout_ms, &history); /* empty after an error */
-	} while (history.pending && !history.fenced && clock_now_ms() < end_ms);
-	if (history.fenced)
-		return history_outcome(s, &history);
-	if (history.pending)
+		(void)history_read(s, s->task.base_timeout_ms, &pending); /* false after an error */
+	} while (pending && clock_now_ms() < end_ms);
+	if (pending)
 		return FENCE_PENDING;
 	result_log(s, "error from agent");
 	return FENCE_FAILED;
@@ -243,7 +234,6 @@ enum fence_outcome fence_pacemaker_wait(struct fence_session *s)
 static enum fence_outcome request_send(struct fence_session *s)
 {
 	struct runner_job job;
-	enum fence_outcome outcome;
 
 	/* The protocol starts no such operation, unless this node has fence methods to try first. */
 	if (lacks_needed_quorum(s)) {
@@ -259,9 +249,7 @@ static enum fence_outcome request_send(struct fence_session *s)
 		failure_log(s, &job);
 		return FENCE_FAILED;
 	}
-	outcome = success_outcome(s);
-	result_log(s, fence_outcome_text(outcome));
-	return outcome;
+	return fence_pacemaker_accept(s);
 }
 
 /* A cluster that has a CIB uses Pacemaker, so a later attempt may find it running. */
@@ -275,13 +263,12 @@ static enum fence_outcome absence_outcome(struct fence_session *s, int code)
 
 /* Return true if Pacemaker's controller is about to request the fencing, and nothing is gained by
  * asking before it. If Pacemaker ignores quorum, the other partition fences too, so the early request
- * wins the race. priority-fencing-delay delays only the controller's requests. Without the time of
- * the last heartbeat, the controller's success would not count. */
+ * wins the race. priority-fencing-delay delays only the controller's requests. */
 static bool controller_will_request(struct fence_session *s)
 {
 	const struct cib *cib = fence_session_cib(s);
 
-	if (!s->task.dropped_by_quorum || !s->task.since_s || !cib)
+	if (!s->task.dropped_by_quorum || !cib)
 		return false;
 	return !cib->fencing_disabled && !cib->maintenance_mode &&
 	       cib->policy != CIB_POLICY_IGNORE && !cib->delayed_by_priority;
@@ -292,14 +279,13 @@ static bool controller_will_request(struct fence_session *s)
  * The success of any other client's request makes the controller abort its transition, and usually
  * sleep for a second before it calculates the next one. After its own request, the controller starts
  * the services at once. */
-static void controller_wait(struct fence_session *s, struct pacemaker_history *history)
+static void controller_wait(struct fence_session *s, bool *pending)
 {
 	const uint64_t end_ms = clock_now_ms() + CONTROLLER_WAIT_MS;
 
-	while (!history->pending && !history->fenced && !history->failures &&
-	       clock_now_ms() < end_ms) {
+	while (!*pending && clock_now_ms() < end_ms) {
 		clock_pause(PENDING_POLL_MS);
-		(void)history_read(s, s->task.base_timeout_ms, history); /* empty after an error */
+		(void)history_read(s, s->task.base_timeout_ms, pending); /* false after an error */
 	}
 }
 
@@ -307,25 +293,23 @@ static void controller_wait(struct fence_session *s, struct pacemaker_history *h
  * after 18 s. If a pending operation fails, the daemon decides again whether it may still fence. */
 enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 {
-	struct pacemaker_history history;
-	const int code = history_read(s, s->task.base_timeout_ms, &history);
+	bool pending;
+	const int code = history_read(s, s->task.base_timeout_ms, &pending);
 	enum fence_outcome outcome = FENCE_PENDING;
 
 	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
 		return absence_outcome(s, code);
 	if (controller_will_request(s))
-		controller_wait(s, &history);
-	if (history.fenced)
-		return history_outcome(s, &history);
-	if (history.pending)
+		controller_wait(s, &pending);
+	if (pending)
 		outcome = fence_pacemaker_wait(s);
 	return outcome == FENCE_PENDING ? request_send(s) : outcome;
 }
 
 enum fence_outcome fence_pacemaker_confirm(struct fence_session *s)
 {
-	struct pacemaker_history history;
-	const int code = history_read(s, s->task.base_timeout_ms, &history);
+	bool pending;
+	const int code = history_read(s, s->task.base_timeout_ms, &pending);
 	struct runner_job job;
 
 	if (code == PACEMAKER_NOT_INSTALLED)

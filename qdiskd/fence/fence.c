@@ -108,6 +108,10 @@ static enum fence_stage next_stage(const struct fence_job *job)
 	case FENCE_STAGE_METHODS:
 		return job->fence->defaults.config->fence == QD_FENCE_AUTO ? last_stage(job)
 									   : FENCE_STAGE_END;
+	case FENCE_STAGE_ACCEPT: /* a request would only use the same untrusted device */
+		return first_stage(job) == FENCE_STAGE_HISTORY && !job->methods_tried
+			       ? FENCE_STAGE_METHODS
+			       : FENCE_STAGE_END;
 	case FENCE_STAGE_PACEMAKER:
 	case FENCE_STAGE_END:
 		break;
@@ -123,17 +127,19 @@ static bool stage_start(struct fence_job *job, uint64_t now_ms)
 		[FENCE_STAGE_JOIN] = FENCE_TASK_WAIT,
 		[FENCE_STAGE_METHODS] = FENCE_TASK_METHODS,
 		[FENCE_STAGE_PACEMAKER] = FENCE_TASK_PACEMAKER,
+		[FENCE_STAGE_ACCEPT] = FENCE_TASK_ACCEPT,
 	};
 	struct fence_task task = job->fence->defaults;
 	int rc;
 
 	task.node_id = job->node_id;
 	task.name = job->name;
-	task.since_s = job->since_s;
+	task.was_pending = job->was_pending;
 	task.leave_off = job->leave_off;
 	task.has_quorum = job->has_quorum;
 	task.dropped_by_quorum = job->dropped_by_quorum;
 	job->agent[0] = '\0';
+	job->methods_tried |= job->stage == FENCE_STAGE_METHODS;
 	rc = fence_helper_start(&job->helper, job->fence->runner, tasks[job->stage], &task, now_ms);
 	if (rc != 0)
 		job_log(job, FENCE_MSG_REASON, "fence %s: " QDISK_FENCE " cannot be started: %s",
@@ -141,9 +147,32 @@ static bool stage_start(struct fence_job *job, uint64_t now_ms)
 	return rc == 0;
 }
 
-/* Continue with this stage, or finish the operation if no stage is left. */
+static bool has_unused_news(const struct fence_job *job)
+{
+	if (job->dropped)
+		return false;
+	if (job->news == FENCE_NEWS_FENCED)
+		return !job->news_judged && first_stage(job) != FENCE_STAGE_METHODS;
+	return job->news == FENCE_NEWS_CONFIRMED;
+}
+
+/* Continue with this stage unless there is news, or finish the operation if no stage is left. */
 static void job_continue(struct fence_job *job, enum fence_stage stage, uint64_t now_ms)
 {
+	if (has_unused_news(job) && job->news == FENCE_NEWS_CONFIRMED) {
+		job_log(job, FENCE_MSG_STEP,
+			"fence %s: an administrator has confirmed that the node is down",
+			job->name);
+		job_finish(job, FENCE_POWERED_OFF);
+		return;
+	}
+	if (has_unused_news(job)) {
+		job_log(job, FENCE_MSG_STEP,
+			"fence %s: Pacemaker has fenced the node since its last heartbeat",
+			job->name);
+		job->news_judged = true;
+		stage = FENCE_STAGE_ACCEPT;
+	}
 	for (job->stage = stage; job->stage != FENCE_STAGE_END && !job->dropped;
 	     job->stage = next_stage(job)) {
 		if (stage_start(job, now_ms))
@@ -175,7 +204,7 @@ static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 		job_continue(job, FENCE_STAGE_JOIN, now_ms);
 		return;
 	}
-	if (job->stage == FENCE_STAGE_JOIN && !job->dropped)
+	if (job->stage == FENCE_STAGE_JOIN && !job->dropped && !has_unused_news(job))
 		job_log(job, FENCE_MSG_REASON,
 			"fence %s: Pacemaker has not fenced the node; qdiskd now runs the configured fence methods itself",
 			job->name);
@@ -205,6 +234,16 @@ static void job_begin(struct fence_job *job, uint64_t now_ms)
 	job_continue(job, first_stage(job), now_ms);
 }
 
+/* End a stage that only waits for Pacemaker, if its answer has arrived as news. */
+static void job_interrupt(struct fence_job *job, uint64_t now_ms)
+{
+	if (job->state != FENCE_RUNNING || job->stage == FENCE_STAGE_METHODS ||
+	    !has_unused_news(job))
+		return;
+	fence_helper_cancel(&job->helper, job->fence->runner);
+	job_continue(job, FENCE_STAGE_END, now_ms);
+}
+
 void fence_dispatch(struct fence *f, uint64_t now_ms)
 {
 	uint32_t started = 0;
@@ -213,6 +252,7 @@ void fence_dispatch(struct fence *f, uint64_t now_ms)
 	if (read(f->event_fd, &count, sizeof(count)) < 0)
 		return; /* nothing was requested */
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
+		job_interrupt(&f->job[i], now_ms);
 		if (f->job[i].state != FENCE_QUEUED)
 			continue;
 		if (started++ == STARTS_PER_DISPATCH) {
@@ -244,7 +284,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 		.leave_off = seen && seen->leave_off,
 		.has_quorum = seen && seen->has_quorum,
 		.dropped_by_quorum = seen && seen->dropped_by_quorum,
-		.since_s = seen ? seen->since_s : 0
+		.was_pending = seen && seen->was_pending
 	};
 	victim = qd_config_node_of(f->defaults.config, node_id);
 	if (victim && !(name && name[0]))
@@ -254,6 +294,14 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 	else
 		(void)snprintf(job->name, sizeof(job->name), "%u", node_id);
 	return eventfd_write(f->event_fd, 1) < 0 ? -errno : 0;
+}
+
+void fence_heard(struct fence *f, uint32_t node_id, enum fence_news_kind news)
+{
+	if (!fence_busy(f, node_id) || f->job[node_id - 1].news == news)
+		return;
+	f->job[node_id - 1].news = news;
+	(void)eventfd_write(f->event_fd, 1); /* cannot fail: the counter is small */
 }
 
 void fence_drop(struct fence *f, uint32_t node_id)

@@ -10,6 +10,8 @@
  *	2. Run those methods.
  *	3. Ask Pacemaker to fence the node.
  *
+ * News that Pacemaker has fenced the node takes the place of the remaining stages; see fence_heard().
+ *
  * A running agent is never killed before its timeout, because that could leave the node powered
  * off between the two halves of a reboot. See qdisk-protocol(7), "Fencing". */
 #ifndef QD_FENCE_FENCE_H
@@ -37,7 +39,15 @@ enum fence_stage {
 	FENCE_STAGE_JOIN,    /* wait for the operation that Pacemaker has started */
 	FENCE_STAGE_METHODS,
 	FENCE_STAGE_PACEMAKER, /* ask Pacemaker */
+	FENCE_STAGE_ACCEPT,    /* decide what Pacemaker's success proves */
 	FENCE_STAGE_END,
+};
+
+/** News that makes it unnecessary to fence a node. */
+enum fence_news_kind {
+	FENCE_NEWS_NONE,
+	FENCE_NEWS_FENCED,    /* Pacemaker has fenced it with a device */
+	FENCE_NEWS_CONFIRMED, /* an administrator has confirmed that it is down */
 };
 
 /** The fencing operation for one node. */
@@ -47,10 +57,13 @@ struct fence_job {
 	enum fence_stage stage;
 	struct fence_helper helper;
 	uint32_t node_id;
-	uint64_t since_s;	      /* wall clock at the node's last heartbeat; 0 if unknown */
+	enum fence_news_kind news;    /* see fence_heard() */
+	bool news_judged;	      /* FENCE_STAGE_ACCEPT has been started */
+	bool methods_tried;	      /* FENCE_STAGE_METHODS has been started */
 	uint64_t started_ms;	      /* CLOCK_BOOTTIME */
 	bool leave_off, has_quorum;   /* see struct fence_seen */
 	bool dropped_by_quorum;	      /* likewise */
+	bool was_pending;	      /* likewise */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
 	bool awaited;		      /* Pacemaker is waiting for it; see fence_awaited() */
@@ -93,65 +106,37 @@ void fence_configure(struct fence *f, const struct qd_config *config, uint32_t s
 /** Return the descriptor to poll for reading. When it is readable, call fence_dispatch(). */
 int fence_fd(const struct fence *f);
 
-/** Begin a few of the operations that fence_start() has queued. `now_ms` is CLOCK_BOOTTIME. */
+/** Begin a few of the queued operations, and act on news. `now_ms` is CLOCK_BOOTTIME. */
 void fence_dispatch(struct fence *f, uint64_t now_ms);
-
-/**
- * The wall-clock time of each node's last heartbeat, for comparison with Pacemaker's fencing
- * history.
- *
- * The times are taken from the highest value that the clock has ever had. If the clock was ahead
- * and has been set back, a fencing operation from before a heartbeat thus cannot appear newer.
- */
-struct fence_heartbeats {
-	uint64_t latest_s; /* highest wall-clock time so far, in seconds since the epoch */
-	/* The last heartbeat, as passed to fence_heartbeats_record() and by the wall clock. Both arrays are
-	 * indexed by node ID - 1, and 0 means that no heartbeat has been seen. */
-	uint64_t heartbeat_ms[QD_NODE_MAX], heartbeat_s[QD_NODE_MAX];
-};
-
-/**
- * Record a node's last heartbeat. After each read of the slots, call this for every node and then
- * call fence_heartbeats_read_done().
- *
- * @param node_id       1 to QD_NODE_MAX
- * @param heartbeat_ms  when the node's last heartbeat was seen; 0 if never
- */
-static inline void fence_heartbeats_record(struct fence_heartbeats *b, uint32_t node_id,
-					   uint64_t heartbeat_ms)
-{
-	/* Use the time of the previous read, because the node may have died between the two. */
-	if (heartbeat_ms != b->heartbeat_ms[node_id - 1])
-		b->heartbeat_s[node_id - 1] = heartbeat_ms ? b->latest_s : 0;
-	b->heartbeat_ms[node_id - 1] = heartbeat_ms;
-}
-
-/** Record the wall-clock time, in seconds since the epoch, of the read that was just processed. */
-static inline void fence_heartbeats_read_done(struct fence_heartbeats *b, uint64_t wall_s)
-{
-	b->latest_s = wall_s > b->latest_s ? wall_s : b->latest_s;
-}
 
 /** What the daemon knows of a node, apart from its configuration. */
 struct fence_seen {
 	const char *name; /* its name in corosync; NULL or "": the configured name */
-	uint64_t since_s; /* wall clock at its last heartbeat; 0 if unknown */
+	bool was_pending; /* Pacemaker was last known to be fencing it */
 	bool leave_off;	  /* Pacemaker wants it turned off instead of rebooted */
 	bool has_quorum;  /* see qd_fences_with_quorum() */
 	/* Corosync has dropped the node, and the quorum disk has given quorum to this partition
-	 * alone. Pacemaker then fences the node of its own accord. */
+	 * alone. Pacemaker then fences the node of its own accord, and the daemon will hear of it. */
 	bool dropped_by_quorum;
 };
 
 /**
- * Queue a fencing operation. A node that Pacemaker has fenced since its last heartbeat is not
- * fenced again.
+ * Queue a fencing operation.
  *
  * @param seen  is copied; may be NULL
  * @return 0; -EBUSY if an operation for this node has not ended; -EINVAL if the ID is not in
  *         1..QD_NODE_MAX or there is no configuration
  */
 int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen);
+
+/**
+ * Give news to the node's operation, if there is one. The caller must have checked that the news is
+ * newer than the node's last return.
+ *
+ * The operation uses it at the next fence_dispatch(), or when its running methods have failed. It ignores
+ * Pacemaker's devices unless the configuration allows fencing through Pacemaker.
+ */
+void fence_heard(struct fence *f, uint32_t node_id, enum fence_news_kind news);
 
 /**
  * End an operation early, because the node has returned, has been fenced in another way, or is

@@ -204,15 +204,14 @@ static const char is_fencing[] = "Pacemaker is fencing a node";
  * fencing operation, because a device runs one action at a time. */
 static const char *fencer_obstacle(const struct examination *x)
 {
-	struct pacemaker_history history;
-	const int code = pacemaker_history_fetch(&x->s->runner, "*", /* since_s */ UINT64_MAX,
-						 x->timeout_ms, &history);
+	bool pending;
+	const int code = pacemaker_history_fetch(&x->s->runner, "*", x->timeout_ms, &pending);
 
 	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
 		return "Pacemaker is not running on this node";
 	if (code != 0)
 		return "Pacemaker's fencer does not answer";
-	return history.pending ? is_fencing : NULL;
+	return pending ? is_fencing : NULL;
 }
 
 /* Select the devices that the fencer would use. Return false if its list may be incomplete, because
@@ -454,11 +453,11 @@ enum fence_outcome fence_pacemaker_keys(struct fence_session *s)
 
 bool fence_pacemaker_is_fencing(struct fence_session *s)
 {
-	struct pacemaker_history history;
+	bool pending;
 
-	(void)pacemaker_history_fetch(&s->runner, "*", /* since_s */ UINT64_MAX,
-				      s->task.base_timeout_ms, &history); /* empty after an error */
-	return history.pending;
+	(void)pacemaker_history_fetch(&s->runner, "*", s->task.base_timeout_ms,
+				      &pending); /* false after an error */
+	return pending;
 }
 
 /* ---- The probe ---- */

@@ -221,23 +221,25 @@ enum fence_outcome fence_own_access(struct fence_session *s, const char *agent);
 /* ---- by_pacemaker.c ---- */
 
 /**
- * Check whether Pacemaker has fenced the task's node since task.since_s.
+ * Decide what it proves that Pacemaker has fenced the task's node with a device.
  *
- * @return an outcome that counts as fenced; FENCE_PENDING; FENCE_FAILED if Pacemaker's success
- *         cannot be trusted; otherwise FENCE_UNDEFINED
+ * @return an outcome that counts as fenced; FENCE_FAILED if the success cannot be trusted
  */
+enum fence_outcome fence_pacemaker_accept(struct fence_session *s);
+
+/** Return FENCE_PENDING if Pacemaker is fencing the task's node, and otherwise FENCE_UNDEFINED. */
 enum fence_outcome fence_pacemaker_history(struct fence_session *s);
 
 /**
- * Wait for the operation with which Pacemaker is fencing the task's node.
+ * Wait for the operation with which Pacemaker is fencing the task's node. If it succeeds, the daemon
+ * ends this task.
  *
- * @return an outcome that counts as fenced; FENCE_FAILED; FENCE_PENDING if the operation has outlasted
- *         the timeouts of all devices
+ * @return FENCE_FAILED; FENCE_PENDING if the operation has outlasted the timeouts of all devices
  */
 enum fence_outcome fence_pacemaker_wait(struct fence_session *s);
 
 /**
- * Have Pacemaker fence the task's node, unless it is doing so or has done so since task.since_s.
+ * Have Pacemaker fence the task's node, or wait as above if it is already doing so.
  * With task.dropped_by_quorum, first give Pacemaker's controller up to 3 s to request that itself.
  *
  * @return an outcome that counts as fenced; FENCE_FAILED; FENCE_UNDEFINED if the cluster does not use
@@ -246,7 +248,7 @@ enum fence_outcome fence_pacemaker_wait(struct fence_session *s);
 enum fence_outcome fence_pacemaker_request(struct fence_session *s);
 
 /**
- * Pass an administrator's confirmation that the task's node is off on to Pacemaker.
+ * Pass an administrator's confirmation that the task's node is down on to Pacemaker.
  *
  * @return FENCE_SUCCEEDED; FENCE_FAILED; FENCE_PENDING if Pacemaker is installed but not running;
  *         FENCE_UNDEFINED if it is not installed

@@ -6,13 +6,13 @@
 #include "task.h"
 
 #include <errno.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "config/agent_args.h"
 #include "pacemaker/cib.h"
+#include "pacemaker/listener.h"
 #include "system/libexec.h"
 
 /* The helper limits each command itself. This deadline only removes a helper that hangs. */
@@ -86,10 +86,12 @@ static char *task_describe(const struct fence_task *task)
 
 	if (!out)
 		return NULL;
-	(void)fprintf(out, "target %u\nself %u\nname %s\nsince %" PRIu64 "\n", task->node_id,
-		      task->self_id, task->name, task->since_s);
+	(void)fprintf(out, "target %u\nself %u\nname %s\n", task->node_id, task->self_id,
+		      task->name);
 	(void)fprintf(out, "timeout %u\ncib %s\nuntrusted %s\n", task->base_timeout_ms,
 		      task->cib_path, task->untrusted_dir);
+	if (task->was_pending)
+		(void)fputs("was-pending\n", out);
 	if (task->leave_off)
 		(void)fputs("leave-off\n", out);
 	if (task->has_quorum)
@@ -173,8 +175,8 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->self_id = (uint32_t)strtoul(value, NULL, 10);
 	else if (strcmp(key, "name") == 0)
 		task->name = value;
-	else if (strcmp(key, "since") == 0)
-		task->since_s = strtoull(value, NULL, 10);
+	else if (strcmp(key, "was-pending") == 0)
+		task->was_pending = true;
 	else if (strcmp(key, "leave-off") == 0)
 		task->leave_off = true;
 	else if (strcmp(key, "has-quorum") == 0)
@@ -255,26 +257,21 @@ static void helper_done(void *arg, const struct runner_result *result)
 		     result->now_ms);
 }
 
-int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
-		       const struct fence_task *task, uint64_t now_ms)
+/* Start one of our programs with the arguments, the input and the deadline in `command`. */
+static int program_start(struct fence_helper *helper, struct runner *runner, const char *name,
+			 struct runner_command command, uint64_t now_ms)
 {
-	char program[QD_PATH_LEN], *description;
-	struct runner_command command = { .agent = program,
-					  .args = { "--task", name },
-					  .keep_output = true,
-					  .output = helper_output,
-					  .deadline_ms = HELPER_DEADLINE_MS,
-					  .done = helper_done,
-					  .arg = helper };
+	char program[QD_PATH_LEN];
 	int slot;
 
-	if (!libexec_path(QDISK_FENCE, program))
+	if (!libexec_path(name, program))
 		return -ENAMETOOLONG;
-	command.input = description = task_describe(task);
-	if (!description)
-		return -ENOMEM;
+	command.agent = program;
+	command.keep_output = true;
+	command.output = helper_output;
+	command.done = helper_done;
+	command.arg = helper;
 	slot = runner_start(runner, RUNNER_ANY, &command, now_ms);
-	free(description);
 	if (slot < 0)
 		return slot;
 	helper->running = true;
@@ -282,6 +279,28 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	helper->slot = (uint32_t)slot;
 	helper->line_size = 0;
 	return 0;
+}
+
+int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+		       const struct fence_task *task, uint64_t now_ms)
+{
+	char *description = task_describe(task);
+	const struct runner_command command = { .args = { "--task", name },
+						.input = description,
+						.deadline_ms = HELPER_DEADLINE_MS };
+	const int rc =
+		description ? program_start(helper, runner, QDISK_FENCE, command, now_ms) : -ENOMEM;
+
+	free(description);
+	return rc;
+}
+
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+{
+	const struct runner_command command = { .deadline_ms = UINT32_MAX };
+
+	_Static_assert(LISTENER_PREFIX == FENCE_MSG_RESULT, "a report must arrive as a result");
+	return program_start(helper, runner, LISTENER_PROGRAM, command, now_ms);
 }
 
 void fence_helper_stop(struct fence_helper *helper, struct runner *runner)

@@ -36,6 +36,7 @@
 /** The names of the tasks, as passed to the helper. */
 #define FENCE_TASK_HISTORY	  "history"	   /* check for a fencing operation by Pacemaker */
 #define FENCE_TASK_WAIT		  "wait"	   /* wait for such an operation */
+#define FENCE_TASK_ACCEPT	  "accept"	   /* decide what its success proves */
 #define FENCE_TASK_METHODS	  "methods"	   /* fence with the methods of cluster.conf */
 #define FENCE_TASK_PACEMAKER	  "pacemaker"	   /* ask Pacemaker to fence */
 #define FENCE_TASK_SURVEY	  "survey"	   /* report Pacemaker's settings and state */
@@ -58,15 +59,8 @@
 #define FENCE_TASK_PROBE_RACE "probe-race"
 
 /** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has two decimal
- * numbers: a mask of enum fence_history_flag, and the time in ms that an operation may take. */
+ * numbers: 1 if no operation is pending or else 0, and the time in ms that an operation may take. */
 #define FENCE_TASK_PROBE_HISTORY "probe-history"
-
-/** The findings of FENCE_TASK_PROBE_HISTORY. None is set if the history cannot be read. */
-enum fence_history_flag {
-	FENCE_HISTORY_IDLE = 1 << 0,   /* no operation is pending */
-	FENCE_HISTORY_FENCED = 1 << 1, /* an operation has succeeded since fence_task.since_s */
-	FENCE_HISTORY_FAILED = 1 << 2, /* an operation has failed since then */
-};
 
 /** How a task ended. The values start at 10, so that no exit status of a shell or of a program that
  * crashed is taken for a success. */
@@ -110,7 +104,7 @@ struct fence_task {
 	uint32_t node_id;	   /* the node to fence or test; it need not be in `config` */
 	uint32_t self_id;	   /* this node; 0 if unknown */
 	const char *name;	   /* of node_id, as corosync knows it */
-	uint64_t since_s;	   /* wall clock at the node's last heartbeat; 0 if unknown */
+	bool was_pending;	   /* Pacemaker was last known to be fencing the node */
 	bool leave_off;		   /* turn the node off instead of rebooting it */
 	bool has_quorum;	   /* see qd_fences_with_quorum() */
 	bool dropped_by_quorum;	   /* see struct fence_seen */
@@ -158,6 +152,10 @@ struct fence_helper {
  */
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms);
+
+/** Start qdisk-fencer-listener in the same way. Its reports arrive as FENCE_MSG_RESULT; see
+ * pacemaker/listener.h. It has no outcome, so its end is always reported as a failure. */
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms);
 
 /**
  * Ask the helper, if it is running, to end as soon as that is safe. `done` is still called, with

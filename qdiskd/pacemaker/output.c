@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "config/tree.h"
 
@@ -22,45 +21,15 @@ static const struct clusterconf_element *parse(const char *xml, size_t size)
 	return xml ? clusterconf_tree_parse("", xml, size, NULL, 0) : NULL;
 }
 
-/* Convert "2026-01-31 12:00:00Z" or "2026-01-31 13:00:00.123456 +01:00" to seconds since the epoch.
- * Return 0 for any other format. */
-static uint64_t time_parse(const char *text)
-{
-	struct tm tm = { 0 };
-	const char *rest = text ? strptime(text, "%Y-%m-%d %H:%M:%S", &tm) : NULL;
-	long offset_s;
-	time_t utc;
-
-	if (rest)
-		rest = strptime(rest + strspn(rest, ".0123456789"), " %z", &tm);
-	if (!rest || *rest)
-		return 0;
-	offset_s = tm.tm_gmtoff;
-	utc = timegm(&tm) - offset_s;
-	return utc > 0 ? (uint64_t)utc : 0;
-}
-
-struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, uint64_t since_s,
-						uint64_t now_s)
+bool pacemaker_history_pending(const char *xml, size_t size)
 {
 	const struct clusterconf_element *root = parse(xml, size);
-	struct pacemaker_history history = { .pending = false };
 
 	for_each_below (event, root, "fence_event") {
-		uint64_t completed_s = time_parse(clusterconf_get(event, "completed"));
-
-		history.pending |= clusterconf_is(event, "status", "pending");
-		if (clusterconf_is(event, "action", "on"))
-			continue;
-		if (completed_s == 0 || completed_s < since_s || completed_s > now_s)
-			continue;
-		history.failures += clusterconf_is(event, "status", "failed");
-		if (!clusterconf_is(event, "status", "success"))
-			continue;
-		history.fenced = true;
-		history.confirmed |= clusterconf_is(event, "delegate", "a human");
+		if (clusterconf_is(event, "status", "pending"))
+			return true;
 	}
-	return history;
+	return false;
 }
 
 /* Return true if crm_mon lists a failed operation of this resource. Its key is ID_TASK_INTERVAL. */

@@ -10,26 +10,15 @@
 
 #include "cib.h"
 
-/** What Pacemaker's fencing history contains for one node. */
-struct pacemaker_history {
-	/* An operation is in progress. It may be "on", which also ends a reboot through several
-	 * devices. The other members ignore that action. */
-	bool pending;
-	bool fenced;	   /* a fencing operation succeeded within the period */
-	bool confirmed;	   /* that success was an administrator's manual confirmation */
-	uint32_t failures; /* the fencing operations that failed within the period */
-};
-
 /**
- * Read the output of "stonith_admin --output-as=xml --history NODE --verbose".
+ * Read the output of "stonith_admin --output-as=xml --history NODE --verbose". The results in it are
+ * ignored, because their age cannot be known; see listener.c.
  *
- * @param xml, size       the output, which need not be NUL-terminated
- * @param since_s, now_s  the period in which a success counts, in seconds since the epoch. A later
- *                        time comes from a clock that was ahead, and does not count.
- * @return the history, which is empty if the output cannot be parsed
+ * @param xml, size  the output, which need not be NUL-terminated
+ * @return true if it shows an operation in progress. That may be "on", which also ends a reboot
+ *         through several devices.
  */
-struct pacemaker_history pacemaker_history_read(const char *xml, size_t size, uint64_t since_s,
-						uint64_t now_s);
+bool pacemaker_history_pending(const char *xml, size_t size);
 
 /** The state of the cluster nodes. Each mask holds corosync node IDs; remote nodes are ignored. */
 struct pacemaker_nodes {

@@ -10,7 +10,7 @@
  * the resource is started. If the monitor is refused or fails, the tool tries the action "list",
  * which agents such as fence_ipmilan answer with success without contacting the device.
  *
- * This is a program of its own, so that no other program needs Pacemaker's libraries.
+ * This is a program of its own, so that qdiskd and its tools run without Pacemaker's libraries.
  */
 #include <errno.h>
 #include <poll.h>

@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
-#include <time.h>
 
 #include "config/clusterconf.h"
 #include "system/libexec.h"
@@ -35,8 +34,8 @@ static const char *seconds_text(const char *prefix, uint64_t ms, char text[SECON
 	return text;
 }
 
-int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t since_s, uint64_t limit_ms,
-			    struct pacemaker_history *ret)
+int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t limit_ms,
+			    bool *ret_pending)
 {
 	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
 					     .args = { "--output-as=xml", "--history", node,
@@ -44,12 +43,12 @@ int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t since_s
 	struct runner_job job;
 	const int code = run_for_output(r, &job, what, limit_ms);
 
-	*ret = pacemaker_history_read(job.output, job.output_size, since_s, (uint64_t)time(NULL));
+	*ret_pending = pacemaker_history_pending(job.output, job.output_size);
 	free(job.output);
 	return code;
 }
 
-/* The option --tolerance is no substitute for reading the history: it accepts times in the future,
+/* The option --tolerance is not used, because it accepts times in the future,
  * which stay in the history after a clock that was ahead has been corrected. */
 int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t timeout_ms,
 		    uint64_t limit_ms, struct runner_job *job)

@@ -28,12 +28,11 @@ enum {
 /**
  * Read the fencing history. The fencer answers at once, even while corosync has no token.
  *
- * @param node     "*" selects all nodes
- * @param since_s  see pacemaker_history_read()
- * @param[out] ret  empty on failure
+ * @param node              "*" selects all nodes
+ * @param[out] ret_pending  whether an operation is in progress; false on failure
  */
-int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t since_s, uint64_t limit_ms,
-			    struct pacemaker_history *ret);
+int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t limit_ms,
+			    bool *ret_pending);
 
 /**
  * Have the fencer fence a node, and wait for the result. The fencer does not check quorum, and it

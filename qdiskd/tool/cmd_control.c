@@ -32,6 +32,9 @@
  */
 #define REJECTIONS_MAX (1000 / POLL_INTERVAL_MS)
 
+/* How long Pacemaker's controller may take to record a confirmation, and qdiskd to see that. */
+#define CONTROLLER_TIMEOUT_MS 60000u
+
 static bool begins(const char *reply, const char *prefix)
 {
 	return strncmp(reply, prefix, strlen(prefix)) == 0;
@@ -230,10 +233,15 @@ static void log_print(void *arg, enum fence_msg kind, const char *text)
 	(void)print_message(stderr, "fence-ack", text, TOOL_NO);
 }
 
-/* Pacemaker waits for the same confirmation before it recovers the node's resources. */
-static int pacemaker_confirm(uint32_t node_id, const char *node)
+/* Pacemaker waits for the same confirmation before it recovers the node's resources. `text` is from
+ * qdiskd's reply, and is modified. It has the node's name in corosync and its ID, by which Pacemaker's
+ * name is found. */
+static enum fence_outcome pacemaker_confirm(char *text, const char *node)
 {
-	const struct fence_task task = fence_task_of(NULL, node_id, /* self_id */ 0, node);
+	const char *name = strsep(&text, " ");
+	const struct fence_task task =
+		fence_task_of(NULL, text ? (uint32_t)strtoul(text, NULL, 10) : 0, /* self_id */ 0,
+			      name[0] ? name : node);
 	const char *inherited = getenv("PATH");
 	enum fence_outcome outcome = FENCE_FAILED;
 	struct fence_session *s;
@@ -245,12 +253,17 @@ static int pacemaker_confirm(uint32_t node_id, const char *node)
 	if (s)
 		outcome = fence_pacemaker_confirm(s);
 	fence_session_free(s);
+	return outcome;
+}
+
+static int pacemaker_outcome_print(enum fence_outcome outcome)
+{
 	if (outcome == FENCE_SUCCEEDED)
 		(void)puts("Pacemaker has accepted the confirmation.");
 	else if (outcome == FENCE_PENDING)
 		(void)puts(
-			"Pacemaker is not running on this node. If it waits for the node after it "
-			"has started, run 'qdisk-tool fence-ack' for that node again.");
+			"Pacemaker is not running on this node, and may fence the node when it starts. "
+			"To prevent that, run 'qdisk-tool fence-ack' for that node again as soon as it runs.");
 	else if (outcome != FENCE_UNDEFINED)
 		return print_message(
 			stderr, "fence-ack",
@@ -271,10 +284,32 @@ static bool discard_confirmed(const char *nodes)
 	return answered("Start with this node's data", "discard");
 }
 
+/* Give the confirmation to Pacemaker, and repeat the request until qdiskd has another reply than
+ * "pacemaker". Return an exit status. */
+static int pacemaker_goes_first(const char *socket, const char *node, const char *request,
+				char reply[REPLY_MAX])
+{
+	const bool sent = pacemaker_confirm(reply + strlen("pacemaker "), node) == FENCE_SUCCEEDED;
+	const uint64_t end_ms = clock_now_ms() + CONTROLLER_TIMEOUT_MS;
+
+	while (sent && clock_now_ms() < end_ms) {
+		const int code = ask(socket, request, reply);
+
+		if (code != TOOL_OK || !begins(reply, "pacemaker "))
+			return code;
+		clock_pause(POLL_INTERVAL_MS);
+	}
+	return print_message(
+		stderr, "fence-ack",
+		"Pacemaker has not accepted the confirmation, so qdiskd keeps waiting; "
+		"check that Pacemaker runs on this node, and try again",
+		TOOL_NO);
+}
+
 static int declare_off(const char *socket, const char *node)
 {
-	char request[REQUEST_MAX], reply[REPLY_MAX], *id = reply + strlen("ok ");
-	const char *name;
+	char request[REQUEST_MAX], reply[REPLY_MAX];
+	bool pacemaker_first;
 	int code;
 
 	(void)snprintf(request, sizeof(request), "fence-ack %s", node);
@@ -285,15 +320,16 @@ static int declare_off(const char *socket, const char *node)
 		qd_text_add(request, sizeof(request), " discard");
 		code = ask(socket, request, reply);
 	}
+	pacemaker_first = code == TOOL_OK && begins(reply, "pacemaker ");
+	if (pacemaker_first)
+		code = pacemaker_goes_first(socket, node, request, reply);
 	if (code != TOOL_OK)
 		return code;
 	if (!begins(reply, "ok "))
 		return print_message(stderr, request, reply, TOOL_NO);
 	(void)printf("qdiskd has recorded node %s as fenced.\n", node);
-
-	/* The reply has the node's name in corosync and its ID, by which Pacemaker's name is found. */
-	name = strsep(&id, " ");
-	return pacemaker_confirm(id ? (uint32_t)strtoul(id, NULL, 10) : 0, name[0] ? name : node);
+	return pacemaker_outcome_print(
+		pacemaker_first ? FENCE_SUCCEEDED : pacemaker_confirm(reply + strlen("ok "), node));
 }
 
 int cmd_fence_ack(const struct options *o)
@@ -301,9 +337,10 @@ int cmd_fence_ack(const struct options *o)
 	if (strlen(o->node) > 255)
 		return print_message(stderr, "fence-ack", "the node name is too long", TOOL_NO);
 	if (o->yes < 2)
-		(void)printf("WARNING: if node %s is still running, this can corrupt shared data.\n"
-			     "The node must be powered off.\n",
-			     o->node);
+		(void)printf(
+			"WARNING: if node %s is still active, this can corrupt shared data.\n"
+			"The node must be off, or run neither cluster software nor services.\n",
+			o->node);
 	if ((o->yes < 1 && !answered("Have you verified this", "yes")) ||
 	    (o->yes < 2 && !answered("Continue", "absolutely")))
 		return nothing_done();
@@ -326,8 +363,8 @@ int cmd_fence_ack_all(const struct options *o)
 		return TOOL_OK;
 	}
 	(void)printf("This node is waiting for the following nodes:\n%s\n"
-		     "WARNING: if one of them is still running, this can corrupt shared data.\n"
-		     "Each must be powered off.\n"
+		     "WARNING: if one of them is still active, this can corrupt shared data.\n"
+		     "Each must be off, or run neither cluster software nor services.\n"
 		     "If you have verified this, type their names, separated by spaces: ",
 		     reply + strlen("ok\n"));
 	answer_read(line);

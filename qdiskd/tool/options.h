@@ -62,7 +62,7 @@ int cmd_reload(const struct options *o);
 int cmd_maintenance(const struct options *o);
 
 /**
- * Confirm to qdiskd and Pacemaker that a node is powered off, like CMAN's fence_ack_manual(8). Asks
+ * Confirm to qdiskd and Pacemaker that a node is down, like CMAN's fence_ack_manual(8). Asks
  * two questions on standard input; each -y skips one.
  */
 int cmd_fence_ack(const struct options *o);

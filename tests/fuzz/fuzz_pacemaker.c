@@ -44,8 +44,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	else
 		MUST(error[0] && fuzz_one_line(error));
 	(void)pacemaker_cluster_read(xml, size, valid ? &cib : NULL, &cluster);
-
-	/* No success can be newer than a period that never begins. */
-	MUST(!pacemaker_history_read(xml, size, UINT64_MAX, UINT64_MAX).fenced);
+	(void)pacemaker_history_pending(xml, size);
 	return 0;
 }

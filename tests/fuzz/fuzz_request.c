@@ -148,6 +148,12 @@ void fence_drop(struct fence *f, uint32_t node_id)
 	begun(node_id);
 }
 
+void fence_heard(struct fence *f, uint32_t node_id, enum fence_news_kind news)
+{
+	(void)f, (void)news;
+	begun(node_id);
+}
+
 void fence_dispatch(struct fence *f, uint64_t now_ms)
 {
 	(void)f, (void)now_ms;
@@ -168,7 +174,7 @@ static void daemon_fill(struct fuzz *f)
 	s->params.timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
 	s->params.fencing = fuzz_u8(f) & 1;
 	d.cs_config.node_count = 3;
-	d.fencing.returns = (struct node_returns){ .covered = { 1, 1, 1 } };
+	d.fencing = (struct fencing){ .returns.covered = { 1, 1, 1 } };
 	s->cs.membership_count = fuzz_u8(f) & 3;
 	s->master = fuzz_u8(f) % 4;
 	s->cs.quorate = s->cs.connected = fuzz_u8(f) & 1;

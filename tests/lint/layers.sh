@@ -246,7 +246,9 @@ if objects_of pure | xargs nm 2>/dev/null | grep -qE ' U __(asan|ubsan|msan)_'; 
 else
 	check pure_folders_are_built test -e "$objects/qdiskd/protocol/vote.o"
 	objects_of pure | calls | nothing pure_directories_call_only_pure_functions
-	objects_of pure stateless | variables | nothing pure_and_stateless_folders_keep_no_variable
+	# The listener is a program, and Pacemaker's library passes none of its data to its callbacks.
+	objects_of pure stateless | grep -v /pacemaker/listener.o | variables |
+		nothing pure_and_stateless_folders_keep_no_variable
 fi
 
 pacemaker_calls | nothing only_one_directory_runs_pacemakers_tools

@@ -45,7 +45,7 @@ agent() {
 		{ [ -z "$output" ] || grep -qF -- "$output" "$tmp/output"; }
 }
 
-plan 39
+plan 40
 metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
 check metadata_is_xml metadata_is_xml
 joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
@@ -178,7 +178,7 @@ printed() { [[ $(< "$tmp/output") = *"$1"* ]]; }
 echo 0 > "$tmp/confirms"
 ack_reports() {
 	tool 0 'ok n2 2' 'fence-ack 2' $'recorded node 2 as fenced.\nPacemaker has accepted' fence-ack -y -y 2 && ! printed WARNING &&
-		tool 1 x '' 'WARNING: if node n2 is still running' fence-ack n2 < /dev/null &&
+		tool 1 x '' 'WARNING: if node n2 is still active' fence-ack n2 < /dev/null &&
 		printed $'Have you verified this [NO/yes]? \nCanceled. Nothing was changed.' &&
 		tool 1 'outdated n3' 'fence-ack n2' $'may be outdated. If it starts now, newer data on n3\nmay be lost' fence-ack -y -y n2 < /dev/null &&
 		tool 1 'refused it runs' 'fence-ack n2' 'qdisk-tool: fence-ack n2: refused: it runs' fence-ack -y -y n2 &&
@@ -202,6 +202,13 @@ ack_without_pacemaker() {
 	touch "$tmp/stopped"
 	tool 0 'ok n2 2' 'fence-ack n2' 'Pacemaker is not running on this node' fence-ack -y -y n2 && rm "$tmp/stopped"
 }
+ack_pacemaker_first() {
+	rm -f "$tmp/confirmed"
+	tool 0 'pacemaker n2 2,pacemaker n2 2,ok n2 2' 'fence-ack 2,fence-ack 2,fence-ack 2' 'Pacemaker has accepted' fence-ack -y -y 2 &&
+		[ "$(cat "$tmp/confirmed")" = "--confirm n2" ] && touch "$tmp/stopped" &&
+		tool 1 'pacemaker n2 2,ok n2 2' 'fence-ack 2' 'qdiskd keeps waiting' fence-ack -y -y 2 && rm "$tmp/stopped"
+}
+check fence_ack_confirms_to_pacemaker_first_if_the_daemon_says_so ack_pacemaker_first
 check fence_ack_warns_and_reports_each_result ack_reports
 check fence_ack_fails_if_the_daemon_does_not_reply ack_unanswered
 check fence_ack_all_reports_an_empty_list_and_a_rejection ack_all_reports

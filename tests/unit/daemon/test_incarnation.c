@@ -10,6 +10,7 @@
 #include "daemon/clock.h"
 #include "daemon/control.h"
 #include "daemon/status_snapshot.h"
+#include "pacemaker/listener.h"
 
 enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
@@ -19,7 +20,7 @@ static bool agent_runs, dropped, left_off;
 static unsigned agents_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
 static bool credited_first_hand;
-static uint64_t history_since_s; /* from when Pacemaker's history counts for the last operation */
+static enum fence_news_kind news; /* what the last operation has been told */
 
 static uint64_t clock_ms = 100000;
 
@@ -46,7 +47,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 {
 	(void)f, (void)node_id;
 	left_off = seen->leave_off;
-	history_since_s = seen->since_s;
+	news = FENCE_NEWS_NONE;
 	assert_false(agent_runs);
 	assert_false(d.fence_monitor.helper.running);
 	agent_runs = true;
@@ -58,6 +59,12 @@ bool fence_busy(const struct fence *f, uint32_t node_id)
 {
 	(void)f;
 	return node_id == 2 && agent_runs;
+}
+
+void fence_heard(struct fence *f, uint32_t node_id, enum fence_news_kind kind)
+{
+	(void)f, (void)node_id;
+	news = kind;
 }
 
 void fence_drop(struct fence *f, uint32_t node_id)
@@ -72,11 +79,9 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 	return true;
 }
 
-int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
-		       const struct fence_task *task, uint64_t now_ms)
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
 {
-	(void)runner, (void)task, (void)now_ms;
-	assert_string_equal(name, FENCE_TASK_PROBE_HISTORY);
+	(void)runner, (void)now_ms;
 	helper->running = true;
 	return 0;
 }
@@ -88,6 +93,13 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 }
 
 /* The remaining stubs only satisfy the linker. */
+int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+		       const struct fence_task *task, uint64_t now_ms)
+{
+	(void)helper, (void)runner, (void)name, (void)task, (void)now_ms;
+	return 0;
+}
+
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
@@ -160,7 +172,7 @@ static void setup(void)
 
 static void cycle(void)
 {
-	fencing_track_peers(&d, &d.engine.state, 1);
+	fencing_track_peers(&d, &d.engine.state);
 }
 
 static void replies(const char *request, const char *wanted)
@@ -413,25 +425,170 @@ CASE(failed_fencing_does_not_revive_an_old_notice, notice_found, membership(ALL)
 CASE(confirmation_counts, notice_found, membership(N1), n2->tick_known = true, n2->missed = 99,
      replies("fence-ack n2", "ok "), reported_as_fenced())
 
-TEST(pacemakers_fencing_from_before_a_return_does_not_count, fenced_as_member)
-{
-	n2->heartbeat_seen = true;
-	n2->last_heartbeat_ms = 1000;
-	clock_ms += 60000;
-	membership(N1_N3);
-	fencing_track_peers(&d, &d.engine.state, /* wall_s */ 500);
-	is(d.fencing.heartbeats.heartbeat_s[1], 1);
-	membership(ALL);
-	is(d.fencing.heartbeats.heartbeat_s[1], 500);
-}
-
-/* ---- First-hand results ---- */
+/* ---- News from Pacemaker ---- */
 
 static void later(void)
 {
 	clock_ms += 10000;
-	fencing_track_peers(&d, &d.engine.state, /* wall_s */ clock_ms / 1000);
+	cycle();
+	fence_news_tick(&d, fencing_on_news);
+	control_tick(&d);
 }
+
+static void heartbeat_is_read(void)
+{
+	n2->heartbeat_seen = true;
+	n2->last_heartbeat_ms = clock_ms;
+	later();
+}
+
+/* Pacemaker runs on this node, and n2 has left after a heartbeat. */
+static void n2_has_left(void)
+{
+	setup();
+	d.pacemaker.survey.state = SURVEY_RUNNING;
+	membership(N1_N2);
+	heartbeat_is_read();
+	membership(N1);
+	n2->tick_known = true;
+	n2->missed = 99;
+}
+
+static void listener_reports(enum listener_report kind, uint64_t began_ms, uint64_t ended_ms)
+{
+	struct fence_helper *listener = &d.fence_news.listener;
+	char text[64];
+
+	assert_true(listener->running);
+	(void)snprintf(text, sizeof(text), "%c 2 %u %u", (char)kind, (unsigned)began_ms,
+		       (unsigned)ended_ms);
+	listener->on_message(listener->arg, FENCE_MSG_RESULT, text);
+	later();
+}
+
+static void reported(enum listener_report kind)
+{
+	later();
+	listener_reports(kind, clock_ms - 2, clock_ms - 1);
+}
+
+/* Fence n2 with success, and check which news the operation was given. */
+static void fencing_uses(enum fence_news_kind expected)
+{
+	fencing_request(&d, 2, n2->block.incarnation);
+	is(news, expected);
+	agent_ends(QD_FENCE_SUCCESS);
+}
+
+static void fenced_by_pacemaker(void)
+{
+	n2_has_left();
+	reported(LISTENER_FENCED);
+}
+
+static void n2_joins_and_leaves(void)
+{
+	membership(N1_N2);
+	membership(N1);
+}
+
+CASE(news_reaches_a_running_operation, n2_has_left, fencing_request(&d, 2, FAILED_ONE),
+     reported(LISTENER_FAILED), is(news, FENCE_NEWS_NONE), reported(LISTENER_FENCED),
+     is(news, FENCE_NEWS_FENCED))
+CASE(news_survives_a_heartbeat_that_is_read_late, fenced_by_pacemaker, heartbeat_is_read(),
+     fencing_uses(FENCE_NEWS_FENCED), assert_true(credited_first_hand))
+CASE(news_ends_with_a_second_heartbeat, fenced_by_pacemaker, heartbeat_is_read(),
+     heartbeat_is_read(), fencing_uses(FENCE_NEWS_NONE))
+CASE(news_ends_when_the_protocol_disproves_it, fenced_by_pacemaker, heartbeat_is_read(),
+     n2->survived_fencing = true, fencing_uses(FENCE_NEWS_NONE))
+CASE(news_ends_with_corosync_traffic, fenced_by_pacemaker, n2->last_traffic_ms = clock_ms,
+     fencing_uses(FENCE_NEWS_NONE))
+CASE(news_ends_when_the_peer_returns, fenced_by_pacemaker, membership_unnoticed(N1_N2),
+     fencing_uses(FENCE_NEWS_NONE))
+CASE(news_ends_with_a_new_incarnation, fenced_by_pacemaker, n2_restarts(0),
+     fencing_uses(FENCE_NEWS_NONE))
+
+TEST(late_report_from_before_a_return_does_not_count, n2_has_left)
+{
+	const uint64_t ended_ms = clock_ms - 1;
+
+	n2_joins_and_leaves();
+	later();
+	listener_reports(LISTENER_FENCED, ended_ms, ended_ms);
+	fencing_uses(FENCE_NEWS_NONE);
+}
+
+static void listener_ends(void)
+{
+	d.fence_news.listener.running = false;
+	d.fence_news.listener.done(&d, FENCE_FAILED, clock_ms);
+	fence_news_tick(&d, fencing_on_news);
+}
+
+CASE(listener_is_replaced_at_once_only_if_it_has_worked, fenced_by_pacemaker, listener_ends(),
+     assert_true(d.fence_news.listener.running), listener_ends(),
+     assert_false(d.fence_news.listener.running), later(),
+     assert_true(d.fence_news.listener.running))
+CASE(no_listener_runs_without_pacemaker, setup, later(),
+     assert_false(d.fence_news.listener.running))
+
+/* ---- Confirmations and Pacemaker ---- */
+
+CASE(pacemakers_confirmation_counts_once, n2_has_left, reported(LISTENER_CONFIRMED),
+     is(credited, FAILED_ONE), assert_true(credited_first_hand), credited = 0, later(),
+     is(credited, 0))
+CASE(pacemakers_confirmation_waits_for_the_heartbeat_to_time_out, n2_has_left, n2->missed = 0,
+     reported(LISTENER_CONFIRMED), is(credited, 0), n2->missed = 99, later(),
+     is(credited, FAILED_ONE))
+CASE(pacemakers_confirmation_of_a_running_node_never_counts, n2_has_left, n2->missed = 0,
+     reported(LISTENER_CONFIRMED), heartbeat_is_read(), heartbeat_is_read(), n2->missed = 99,
+     later(), is(credited, 0))
+CASE(pacemakers_confirmation_is_left_to_the_master, n2_has_left, d.engine.state.master = 3,
+     reported(LISTENER_CONFIRMED), is(credited, 0))
+CASE(confirmed_node_is_not_reset_until_it_has_returned, n2_has_left, replies("fence-ack n2", "ok "),
+     later(), fencing_uses(FENCE_NEWS_CONFIRMED), n2_joins_and_leaves(),
+     fencing_uses(FENCE_NEWS_NONE))
+CASE(pacemakers_echo_of_fence_ack_is_ignored, n2_has_left, replies("fence-ack n2", "ok "),
+     n2->fenced = true, n2->fenced_incarnation = FAILED_ONE, credited = 0,
+     reported(LISTENER_CONFIRMED), is(credited, 0))
+
+static void survey_shows(qd_mask online, qd_mask unclean)
+{
+	d.pacemaker.survey.cluster.nodes =
+		(struct pacemaker_nodes){ .online = online, .unclean = unclean };
+	d.pacemaker.members = d.engine.state.cs.members;
+	d.pacemaker.superseded = false;
+	later();
+}
+
+/* This node is starting, and Pacemaker will fence n2 as soon as it has quorum. */
+static void n2_is_awaited(void)
+{
+	n2_has_left();
+	d.engine.state.outdated.awaited = qd_bit(2);
+	survey_shows(N1, qd_bit(2));
+}
+
+CASE(fence_ack_at_startup_is_refused_until_pacemaker_has_joined, n2_is_awaited, survey_shows(0, 0),
+     replies("fence-ack n2", "refused Pacemaker cannot"), is(credited, 0))
+CASE(fence_ack_at_startup_goes_to_pacemaker_first, n2_is_awaited,
+     replies("fence-ack n2", "pacemaker n2 2"), is(credited, 0), survey_shows(N1, 0),
+     replies("fence-ack n2", "ok n2 2"), is(credited, FAILED_ONE))
+CASE(fence_ack_after_the_delay_goes_to_pacemaker_first_until_quorum, n2_is_awaited,
+     d.engine.state.outdated.awaited = 0, d.engine.state.params.startup_fence_delay_ms = 1000,
+     replies("fence-ack n2", "pacemaker "), d.engine.state.outdated.was_quorate = true,
+     replies("fence-ack n2", "ok "))
+CASE(fence_ack_distrusts_the_survey_of_a_pacemaker_that_has_stopped, n2_is_awaited,
+     reported(LISTENER_PENDING), survey_shows(N1, 0), listener_ends(),
+     replies("fence-ack n2", "pacemaker "))
+CASE(pacemakers_confirmation_at_startup_waits_for_the_controller, n2_is_awaited,
+     reported(LISTENER_CONFIRMED), survey_shows(N1, qd_bit(2)), is(credited, 0),
+     survey_shows(N1, 0), is(credited, FAILED_ONE))
+CASE(pacemakers_confirmation_discards_no_data, n2_is_awaited,
+     d.engine.state.outdated.newer = qd_bit(2), reported(LISTENER_CONFIRMED), survey_shows(N1, 0),
+     is(credited, FAILED_ONE), assert_false(d.engine.state.outdated.data_accepted))
+
+/* ---- First-hand results ---- */
 
 /* n2 is the other node of a pair with outage mode. It has just left, and has not released n1. */
 static void news_needed(void)
@@ -451,77 +608,17 @@ static void news_needed(void)
 	assert_true(qd_needs_first_hand_news(s, 2));
 }
 
-/* End the running read of Pacemaker's history. */
-static void history_shows(bool idle)
+static void old_operation_succeeds(void)
 {
-	struct fence_helper *helper = &d.fencing.history.helper;
-	char text[16];
-
-	assert_true(helper->running);
-	(void)snprintf(text, sizeof(text), "%u", idle ? (unsigned)FENCE_HISTORY_IDLE : 0);
-	helper->on_message(helper->arg, FENCE_MSG_RESULT, text);
-	helper->running = false;
 	later();
+	listener_reports(LISTENER_FENCED, /* began_ms */ 1, clock_ms - 1);
 }
 
-static void history_has_been_idle(void)
-{
-	news_needed();
-	history_shows(/* idle */ false);
-	history_shows(/* idle */ true);
-}
-
-/* Fence n2, and return the time from which a success in the history would have counted. */
-static uint64_t first_hand_since_s(void)
-{
-	fencing_request(&d, 2, n2->block.incarnation);
-	agent_ends(QD_FENCE_SUCCESS);
-	assert_true(credited_first_hand);
-	return history_since_s;
-}
-
-CASE(history_does_not_count_while_an_operation_is_pending, news_needed, history_shows(false),
-     history_shows(false), is(first_hand_since_s(), 0))
-CASE(history_counts_only_after_the_second_in_which_it_was_idle, history_has_been_idle,
-     is(first_hand_since_s(), clock_ms / 1000 + 1))
-CASE(history_stops_counting_when_the_peer_returns, history_has_been_idle, membership(N1_N2),
-     membership(N1), is(first_hand_since_s(), 0))
-CASE(history_stops_counting_with_a_new_incarnation, history_has_been_idle, n2_restarts(0),
-     is(first_hand_since_s(), 0))
-CASE(read_of_the_history_that_began_before_a_return_does_not_count, news_needed, later(),
-     membership(N1_N2), membership(N1), history_shows(true), is(first_hand_since_s(), 0))
-
-TEST(operation_that_may_have_used_an_old_result_is_not_first_hand, news_needed)
-{
-	membership(N1_N2); /* so that the operation needs no first-hand news when it starts */
-	d.engine.state.guard.cs = d.engine.state.cs;
-	later();
-	fencing_request(&d, 2, FAILED_ONE);
-	assert_int_not_equal(history_since_s, 0);
-	agent_ends(QD_FENCE_SUCCESS);
-	is(credited, FAILED_ONE);
-	assert_false(credited_first_hand);
-}
-
-CASE(operation_does_not_inherit_first_hand_from_its_predecessor, news_needed,
-     is(first_hand_since_s(), 0), membership(N1_N2), d.engine.state.guard.cs = d.engine.state.cs,
-     later(), fencing_request(&d, 2, FAILED_ONE), agent_ends(QD_FENCE_SUCCESS),
-     assert_false(credited_first_hand))
-
-/* The fencer may still have a pending operation. */
-CASE(history_does_not_count_while_the_state_of_pacemaker_is_unclear, news_needed,
-     d.pacemaker.survey.state = SURVEY_UNCLEAR, history_shows(false), history_shows(false),
-     is(first_hand_since_s(), 0))
-
-TEST(step_back_of_the_clock_does_not_make_older_history_count, news_needed)
-{
-	const uint64_t before_step_s = clock_ms / 1000 + 3600;
-
-	fence_heartbeats_read_done(&d.fencing.heartbeats, before_step_s);
-	history_shows(/* idle */ false);
-	history_shows(/* idle */ true);
-	is(first_hand_since_s(), before_step_s + 1);
-}
+CASE(operation_from_before_a_return_is_not_first_hand_news, news_needed, old_operation_succeeds(),
+     fencing_uses(FENCE_NEWS_NONE), reported(LISTENER_FENCED), fencing_uses(FENCE_NEWS_FENCED),
+     assert_true(credited_first_hand))
+CASE(operation_that_has_used_an_old_result_is_not_first_hand, n2_has_left, old_operation_succeeds(),
+     fencing_uses(FENCE_NEWS_FENCED), assert_false(credited_first_hand))
 
 TEST(slot_that_was_never_read_can_be_confirmed_only_without_the_disk, news_needed)
 {

@@ -156,14 +156,20 @@ TEST(pacemaker_counts_as_idle_from_the_start_of_the_read, pacemaker_must_fence)
 	history_shows("0 40000");
 	is(d.engine.probe.progress.idle_ms, 0);
 	is(d.engine.probe.progress.limit_ms, 40000);
-	history_shows("5 40000");
+	assert_false(d.engine.probe.progress.has_failed);
+	d.fence_news.failed[1].heard_ms = clock_ms;
+	history_shows("1 40000");
 	is(d.engine.probe.progress.idle_ms, 2000);
 	assert_true(d.engine.probe.progress.has_failed);
 }
 
-TEST(success_in_the_history_overrides_an_outdated_survey, pacemaker_must_fence)
+TEST(success_since_the_partition_overrides_an_outdated_survey, pacemaker_must_fence)
 {
-	history_shows("3 40000");
+	d.fence_news.fenced[1].heard_ms = clock_ms - 1;
+	history_shows("1 40000");
+	is(d.engine.probe.progress.unfenced, qd_bit(2));
+	d.fence_news.fenced[1].heard_ms = clock_ms;
+	history_shows("1 40000");
 	is(d.engine.probe.progress.unfenced, 0);
 }
 

@@ -5,8 +5,6 @@
  */
 #include "fence_fixture.h"
 
-#include <time.h>
-
 /*
  * The fake stonith_admin. It appends its arguments to the file "calls" and prints the file "xml" as
  * the fencing history. If the file "absent" exists, the history query fails as if Pacemaker were
@@ -66,52 +64,32 @@ static void with_a_method(void)
 	config.pool_used = 2 + sizeof("fence_test");
 }
 
-/* Start fencing node 2, whose last heartbeat was this many seconds ago. */
-static void begin(unsigned heartbeat_age_s)
+static void begin(void)
 {
-	struct fence_seen seen = { .name = "n2",
-				   .since_s = (uint64_t)time(NULL) - heartbeat_age_s };
-
-	assert_int_equal(fence_start(&fence, 2, &seen), 0);
+	is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2" }), 0);
 }
 
-/*
- * Write a fencing history in which `event` succeeded `s` seconds ago. A negative value simulates a
- * clock that was ahead at the time. The history also has an older reboot, as real ones often do.
- */
-static void done_ago(const char *event, int s)
+/* The daemon hears that Pacemaker has fenced node 2. */
+static void heard(void)
 {
-	char text[1024], when[2][32];
-
-	for (int i = 0; i < 2; i++) {
-		time_t t = time(NULL) - (i ? 86400 : s);
-
-		(void)strftime(when[i], sizeof(when[i]), "%Y-%m-%d %H:%M:%SZ", gmtime(&t));
-	}
-	(void)snprintf(text, sizeof(text),
-		       "%sstatus=\"success\" delegate=\"n1\" completed=\"%s\"/>\n" REBOOT
-		       "status=\"success\" delegate=\"n1\" completed=\"%s\"/>\n",
-		       event, when[0], when[1]);
-	file("xml.new", 0644, text);
-	(void)snprintf(text, sizeof(text), "%s", in_dir("xml.new"));
-	is(rename(text, in_dir("xml")), 0); /* the helper may be reading the history */
+	fence_heard(&fence, 2, FENCE_NEWS_FENCED);
 }
 
 /* Start to fence node 2 while the history has this pending operation, until qdiskd waits for it. */
 static void waits_for(const char *event)
 {
 	file("xml", 0644, event);
-	begin(3);
+	begin();
 	noted("Pacemaker is already fencing the node; waiting for the result\n");
 }
 
 CASE(pending_operation_is_waited_for_instead_of_running_the_methods, setup, with_a_method(),
-     waits_for(PENDING), done_ago(REBOOT, 0), ends(QD_FENCE_SUCCESS), lacks(calls(), "--reboot"),
+     waits_for(PENDING), heard(), ends(QD_FENCE_SUCCESS), lacks(calls(), "--reboot"),
      lacks(calls(), "fence_test"))
 CASE(methods_run_if_the_pending_operation_fails, setup, with_a_method(), waits_for(PENDING),
      file("xml", 0644, ""), ends(QD_FENCE_SUCCESS), has(calls(), "fence_test"))
 CASE(pending_operation_is_waited_for_instead_of_sending_a_request, setup,
-     waits_for(EVENT("off") "status=\"pending\"/>\n"), done_ago(REBOOT, 0), ends(QD_FENCE_SUCCESS),
+     waits_for(EVENT("off") "status=\"pending\"/>\n"), heard(), ends(QD_FENCE_SUCCESS),
      lacks(calls(), "--reboot"), lacks(calls(), "--fence"))
 
 /* The protocol decides whether to try again, because this node may have lost meanwhile. */
@@ -125,11 +103,11 @@ CASE(operation_that_stays_pending_for_good_does_not_prevent_fencing, setup,
 
 /* Start to fence node 2 from the quorate partition. If `controller_requests`, the controller's
  * operation appears just after qdiskd has found the history empty. */
-static void begin_dropped(bool controller_requests, uint64_t since_s)
+static void begin_dropped(bool controller_requests)
 {
-	const struct fence_seen seen = {
-		.name = "n2", .since_s = since_s, .has_quorum = true, .dropped_by_quorum = true
-	};
+	const struct fence_seen seen = { .name = "n2",
+					 .has_quorum = true,
+					 .dropped_by_quorum = true };
 
 	if (controller_requests)
 		file("xml.next", 0644, PENDING);
@@ -137,160 +115,116 @@ static void begin_dropped(bool controller_requests, uint64_t since_s)
 }
 
 /* Check that qdiskd does not wait for the controller in a cluster with these properties. */
-static void requests_at_once(const char *properties, uint64_t since_s)
+static void requests_at_once(const char *properties)
 {
 	cib_write(properties, DEVICE("f", "fence_test", ""));
-	begin_dropped(true, since_s);
+	begin_dropped(true);
 	ends(QD_FENCE_SUCCESS);
 	has(calls(), "--reboot");
 	lacks(notes, "already fencing");
 }
 
-CASE(dropped_node_is_left_to_the_controller, setup, begin_dropped(true, (uint64_t)time(NULL) - 3),
-     noted("Pacemaker is already fencing the node"), done_ago(REBOOT, 0), ends(QD_FENCE_SUCCESS),
+CASE(dropped_node_is_left_to_the_controller, setup, begin_dropped(true),
+     noted("Pacemaker is already fencing the node"), heard(), ends(QD_FENCE_SUCCESS),
      lacks(calls(), "--reboot"))
-CASE(request_is_sent_if_the_controller_sends_none, setup,
-     begin_dropped(false, (uint64_t)time(NULL) - 3), ends(QD_FENCE_SUCCESS),
-     has(calls(), "--reboot"))
-CASE(member_is_not_left_to_the_controller, setup, file("xml.next", 0644, PENDING), begin(3),
+CASE(request_is_sent_if_the_controller_sends_none, setup, begin_dropped(false),
+     ends(QD_FENCE_SUCCESS), has(calls(), "--reboot"))
+CASE(member_is_not_left_to_the_controller, setup, file("xml.next", 0644, PENDING), begin(),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot"), lacks(notes, "already fencing"))
 CASE(controller_is_not_waited_for_if_pacemaker_ignores_quorum, setup,
-     requests_at_once(NVPAIR("no-quorum-policy", "ignore"), (uint64_t)time(NULL) - 3))
+     requests_at_once(NVPAIR("no-quorum-policy", "ignore")))
 CASE(controller_is_not_waited_for_if_priorities_delay_it, setup,
-     requests_at_once(NVPAIR("priority-fencing-delay", "15s"), (uint64_t)time(NULL) - 3))
-CASE(controller_is_not_waited_for_if_no_heartbeat_was_seen, setup, requests_at_once("", 0))
+     requests_at_once(NVPAIR("priority-fencing-delay", "15s")))
 
 CASE(own_request_turns_the_node_off_if_pacemaker_wants_that, setup,
      is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .leave_off = true }), 0),
      ends(QD_FENCE_SUCCESS), has(calls(), "--fence n2 --timeout 60\n"), lacks(calls(), "--reboot"))
 
-/*
- * Fence node 2, whose last heartbeat was 3 seconds ago, after `event` succeeded `s` seconds ago.
- * `expected` is true if qdiskd must accept that event as the fencing of the node. Otherwise qdiskd
- * must fence the node with a call that contains `instead`.
- */
-static void counts(const char *event, int s, bool expected, const char *instead)
-{
-	done_ago(event, s);
-	begin(3);
-	ends(QD_FENCE_SUCCESS);
-	assert_int_equal(!strstr(calls(), instead), expected);
-	assert_int_equal(
-		!!strstr(notes, "Pacemaker has fenced the node since its last heartbeat, so"),
-		expected);
-}
-
 /* cluster.conf may have fully qualified names while corosync and Pacemaker use short ones. */
 CASE(pacemaker_is_asked_by_the_name_that_it_knows, setup,
-     (void)snprintf(config.node[0].name, sizeof(config.node[0].name), "n2.example.com"), begin(3),
+     (void)snprintf(config.node[0].name, sizeof(config.node[0].name), "n2.example.com"), begin(),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 60\n"))
-CASE(fencing_since_the_last_heartbeat_counts, setup, with_a_method(),
-     counts(REBOOT, 2, true, "fence_test"))
 /* Pacemaker does not report which device it used, so qdiskd must assume the weakest one. */
 CASE(pacemaker_success_is_fabric_fencing_if_a_storage_device_exists, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_san", "")),
      file("fence_san", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")),
-     begin(3), ends(QD_FENCE_FABRIC), has(calls(), "--reboot n2"), done_ago(REBOOT, 2), begin(3),
+     begin(), ends(QD_FENCE_FABRIC), has(calls(), "--reboot n2"), begin(), heard(),
      turn(2, WAIT_LIMIT_MS), is(done_result, QD_FENCE_FABRIC),
-     has(notes, "Pacemaker has fenced the node since its last heartbeat, so"))
+     has(notes, "Pacemaker has fenced the node since its last heartbeat"))
 CASE(success_of_an_unknown_device_is_not_power_fencing, setup,
-     cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(3),
+     cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(),
      ends(QD_FENCE_FABRIC))
 CASE(success_of_a_linux_ha_power_plugin_is_power_fencing, setup,
-     cib_write("", DEVICE("f", "external/ipmi", "")), begin(3), ends(QD_FENCE_SUCCESS))
+     cib_write("", DEVICE("f", "external/ipmi", "")), begin(), ends(QD_FENCE_SUCCESS))
 CASE(success_of_another_linux_ha_plugin_is_not_power_fencing, setup,
-     cib_write("", DEVICE("f", "external/ssh", "")), begin(3), ends(QD_FENCE_FABRIC))
+     cib_write("", DEVICE("f", "external/ssh", "")), begin(), ends(QD_FENCE_FABRIC))
 CASE(success_with_an_untrusted_agent_does_not_count, setup, file("n2:fence_test", 0644, ""),
-     begin(3), ends(QD_FENCE_FAILED), has(notes, "Pacemaker's success does not count"))
+     begin(), ends(QD_FENCE_FAILED), has(notes, "Pacemaker's success does not count"))
 
 /* Fence node 2 in a cluster with sbd, with or without quorum. */
 static void sbd_fences(bool has_quorum)
 {
 	cib_write(NVPAIR("have-watchdog", "true"), DEVICE("f", "fence_test", ""));
-	is(fence_start(&fence, 2,
-		       &(struct fence_seen){ .name = "n2",
-					     .since_s = (uint64_t)time(NULL) - 3,
-					     .has_quorum = has_quorum }),
+	is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .has_quorum = has_quorum }),
 	   0);
 }
 
 CASE(watchdog_is_power_fencing_for_a_node_with_quorum, setup, sbd_fences(true),
      ends(QD_FENCE_SUCCESS))
-CASE(watchdog_is_not_power_fencing_for_a_node_without_quorum, setup, done_ago(REBOOT, 1),
-     sbd_fences(false), ends(QD_FENCE_FABRIC))
+CASE(watchdog_is_not_power_fencing_for_a_node_without_quorum, setup, sbd_fences(false), heard(),
+     ends(QD_FENCE_FABRIC))
 CASE(node_without_quorum_sends_no_request_that_a_watchdog_could_answer, setup, sbd_fences(false),
      ends(QD_FENCE_FAILED), lacks(calls(), "--reboot"))
 CASE(success_of_network_fencing_is_not_power_fencing, setup,
-     cib_write("", DEVICE("f", "fence_test", NVPAIR("network_fencing", "on"))), begin(3),
+     cib_write("", DEVICE("f", "fence_test", NVPAIR("network_fencing", "on"))), begin(),
      ends(QD_FENCE_FABRIC))
 CASE(success_is_not_power_fencing_if_the_cib_is_unreadable, setup, file("cib.xml", 0644, "<cib>"),
-     begin(3), ends(QD_FENCE_FABRIC))
+     begin(), ends(QD_FENCE_FABRIC))
 CASE(device_of_another_node_does_not_weaken_the_success, setup,
      cib_write("", DEVICE("f", "fence_test", "")
 			   DEVICE("g", "fence_nobody", NVPAIR("pcmk_host_list", "n1"))),
-     begin(3), ends(QD_FENCE_SUCCESS))
+     begin(), ends(QD_FENCE_SUCCESS))
 CASE(success_of_fence_qdisk_is_only_as_strong_as_the_methods, setup, with_a_method(),
-     cib_write("", DEVICE("f", "fence_qdisk", "")), done_ago(REBOOT, 1), begin(3),
-     ends(QD_FENCE_SUCCESS),
+     cib_write("", DEVICE("f", "fence_qdisk", "")), begin(), heard(), ends(QD_FENCE_SUCCESS),
      file("fence_test", 0755, "#!/bin/sh\n" METADATA("<action name=\"on\" automatic=\"1\"/>")),
-     begin(3), turn(2, WAIT_LIMIT_MS), is(done_result, QD_FENCE_FABRIC))
+     begin(), heard(), turn(2, WAIT_LIMIT_MS), is(done_result, QD_FENCE_FABRIC))
 CASE(request_has_pacemakers_own_timeout, setup,
-     cib_write(NVPAIR("stonith-timeout", "5min"), DEVICE("f", "fence_test", "")), begin(3),
+     cib_write(NVPAIR("stonith-timeout", "5min"), DEVICE("f", "fence_test", "")), begin(),
      ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2 --timeout 300\n"))
-CASE(fencing_before_the_last_heartbeat_does_not_count, setup, with_a_method(),
-     counts(REBOOT, 20, false, "fence_test"))
-CASE(fencing_with_future_timestamp_does_not_count, setup, with_a_method(),
-     counts(REBOOT, -3600, false, "fence_test"))
-CASE(unfencing_does_not_count, setup, with_a_method(), counts(EVENT("on"), 2, false, "fence_test"))
 
-/*
- * With fence="pacemaker", Pacemaker may have fenced the node just before qdiskd asks. qdiskd checks
- * the history itself: if the request allowed an earlier operation to count, Pacemaker's fencer
- * could mistake an old operation for a recent one.
- */
-CASE(request_is_skipped_if_node_was_fenced_since_last_heartbeat, setup,
-     config.fence = QD_FENCE_PACEMAKER, counts(REBOOT, 2, true, "--reboot"))
-CASE(request_is_sent_despite_fencing_with_future_timestamp, setup,
-     config.fence = QD_FENCE_PACEMAKER, counts(REBOOT, -3600, false, "--reboot n2 --timeout 60\n"))
-CASE(earlier_fencing_does_not_count_if_no_heartbeat_was_seen, setup,
-     config.fence = QD_FENCE_PACEMAKER, done_ago(REBOOT, 1), is(fence_start(&fence, 2, NULL), 0),
-     ends(QD_FENCE_SUCCESS), has(calls(), "--reboot n2"))
+CASE(news_takes_the_place_of_the_methods, setup, with_a_method(), begin(), heard(),
+     ends(QD_FENCE_SUCCESS), lacks(calls(), "fence_test"))
+CASE(news_takes_the_place_of_a_request, setup, begin(), heard(), ends(QD_FENCE_SUCCESS),
+     lacks(calls(), "--reboot"))
+CASE(success_in_the_history_is_no_news, setup, file("xml", 0644, REBOOT "status='success'/>"),
+     begin(), ends(QD_FENCE_SUCCESS), has(calls(), "--reboot"))
+CASE(news_of_an_untrusted_device_causes_no_request, setup, file("n2:fence_test", 0644, ""), begin(),
+     heard(), ends(QD_FENCE_FAILED), lacks(calls(), "--reboot"))
+CASE(methods_run_after_news_of_an_untrusted_device, setup, with_a_method(),
+     cib_write("", DEVICE("f", "fence_liar", "")), file("n2:fence_liar", 0644, ""), begin(),
+     heard(), ends(QD_FENCE_SUCCESS), has(calls(), "fence_test"))
+CASE(confirmation_ends_a_pending_operation_whatever_the_devices, setup,
+     cib_write("", DEVICE("f", "fence_nobody", "")), waits_for(PENDING),
+     fence_heard(&fence, 2, FENCE_NEWS_CONFIRMED), ends(QD_FENCE_SUCCESS),
+     lacks(calls(), "--reboot"))
 
-/*
- * Simulate a read of the slots at wall-clock time wall_s that shows this time for the last
- * heartbeat of node 2. Return the wall-clock time from which a fencing operation counts.
- */
-static uint64_t read_slots(struct fence_heartbeats *heartbeats, uint64_t heartbeat_ms,
-			   uint64_t wall_s)
+/* The node might stay off if its agent were killed. */
+TEST(news_does_not_interrupt_a_running_method, setup)
 {
-	fence_heartbeats_record(heartbeats, 2, heartbeat_ms);
-	fence_heartbeats_read_done(heartbeats, wall_s);
-	return heartbeats->heartbeat_s[1];
-}
-
-/* The node may have written a heartbeat, died and been fenced before that heartbeat is read. */
-TEST(fencing_counts_from_the_read_before_the_last_heartbeat_was_seen, setup)
-{
-	struct fence_heartbeats heartbeats = { 0 };
-
-	assert_int_equal(read_slots(&heartbeats, 0, 100), 0);
-	assert_int_equal(read_slots(&heartbeats, 7, 102), 100);
-	assert_int_equal(read_slots(&heartbeats, 7, 104), 100);
-	assert_int_equal(read_slots(&heartbeats, 9, 106), 104);
-}
-
-/*
- * The clock is an hour ahead when the node is fenced, at 3700. The clock is then corrected, and the
- * node comes back.
- */
-TEST(fencing_before_the_clock_was_set_back_never_counts, setup)
-{
-	struct fence_heartbeats heartbeats = { 0 };
-
-	(void)read_slots(&heartbeats, 5, 3700);
-	(void)read_slots(&heartbeats, 5, 3702);
-	(void)read_slots(&heartbeats, 5, 103);
-	assert_int_equal(read_slots(&heartbeats, 9, 104), 3702);
+	with_a_method();
+	file("fence_test", 0755,
+	     "#!/bin/sh\n"
+	     "[ \"$1\" != -o ] && cd \"${0%/*}\" && touch begun || exit\n"
+	     "while [ -e begun ]; do sleep 0.05; done\n"
+	     "echo completed >>calls; exit 1\n");
+	begin();
+	wait_for_file("begun");
+	heard();
+	fence_dispatch(&fence, now_ms());
+	is(unlink(in_dir("begun")), 0);
+	ends(QD_FENCE_FABRIC);
+	has(calls(), "completed");
+	lacks(calls(), "--reboot");
 }
 
 /* If corosync.conf has no names, Pacemaker uses the host names. */
@@ -299,10 +233,10 @@ CASE(request_uses_pacemakers_name_for_the_node_id, setup, config.node_count = 0,
      ends(QD_FENCE_SUCCESS), has(calls(), "--history n2 "), has(calls(), "--reboot n2 "))
 
 /* If Pacemaker is installed but not running, a request would take 18 seconds to fail. */
-CASE(attempt_fails_at_once_if_pacemaker_is_stopped, setup, file("absent", 0644, ""), begin(3),
+CASE(attempt_fails_at_once_if_pacemaker_is_stopped, setup, file("absent", 0644, ""), begin(),
      ends(QD_FENCE_FAILED), has(calls(), "--history n2 "), lacks(calls(), "--reboot"))
 CASE(fencing_is_undefined_if_pacemaker_has_never_run, setup, file("absent", 0644, ""),
-     is(unlink(in_dir("cib.xml")), 0), begin(3), ends(QD_FENCE_UNDEFINED))
+     is(unlink(in_dir("cib.xml")), 0), begin(), ends(QD_FENCE_UNDEFINED))
 
 /*
  * Pacemaker's pending operation uses the device fence_qdisk and therefore waits for qdiskd. If
@@ -312,7 +246,7 @@ TEST(join_is_abandoned_if_pacemaker_waits_for_qdiskd, setup)
 {
 	with_a_method();
 	file("xml", 0644, PENDING);
-	begin(3);
+	begin();
 	noted("waiting for the result\n");
 	assert_true(fence_awaited(&fence, 2, now_ms()));
 	ends(QD_FENCE_SUCCESS);
@@ -321,7 +255,7 @@ TEST(join_is_abandoned_if_pacemaker_waits_for_qdiskd, setup)
 }
 
 CASE(join_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, with_a_method(),
-     file("xml", 0644, PENDING), begin(3), assert_true(fence_awaited(&fence, 2, now_ms())),
+     file("xml", 0644, PENDING), begin(), assert_true(fence_awaited(&fence, 2, now_ms())),
      ends(QD_FENCE_SUCCESS), lacks(notes, "waiting for the result\n"), lacks(calls(), "--reboot"),
      has(calls(), "fence_test"))
 
@@ -332,7 +266,7 @@ CASE(join_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, with_a_method
 TEST(request_that_loops_back_to_qdiskd_is_detected, setup)
 {
 	file("slow", 0644, "");
-	begin(3);
+	begin();
 	for (uint64_t end_ms = now_ms() + WAIT_LIMIT_MS;
 	     !strstr(calls(), "--reboot") && now_ms() < end_ms;)
 		turn_once(20);
@@ -346,6 +280,6 @@ TEST(request_that_loops_back_to_qdiskd_is_detected, setup)
 }
 
 /* Pacemaker is already waiting for this operation before qdiskd has sent it a request. */
-CASE(request_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, begin(3),
+CASE(request_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, begin(),
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_UNDEFINED),
      lacks(calls(), "--reboot"))

@@ -84,8 +84,8 @@ TEST(broken_backup_method_is_lost_redundancy, agents_setup)
 	is(fence_test(session_for(3)), FENCE_FAILED);
 }
 
-/* Return the enum fence_history_flag mask for node 2, if stonith_admin runs these commands. */
-static unsigned long history_flags(const char *commands)
+/* Return 1 if Pacemaker counts as idle for node 2 when stonith_admin runs these commands. */
+static unsigned long history_idle(const char *commands)
 {
 	char script[256];
 
@@ -100,9 +100,8 @@ static unsigned long history_flags(const char *commands)
 TEST(pacemaker_is_idle_only_if_its_history_can_be_read, agents_setup)
 {
 	plan(&config, 2, "ip=near");
-	is(history_flags("echo '<pacemaker-result><list/></pacemaker-result>'"),
-	   FENCE_HISTORY_IDLE);
-	is(history_flags("exit 1"), 0);
+	is(history_idle("echo '<pacemaker-result><list/></pacemaker-result>'"), 1);
+	is(history_idle("exit 1"), 0);
 }
 
 /* ---- Pacemaker ---- */

@@ -7,59 +7,30 @@
 
 #include "../test.h"
 
-#define NOON_S 1767268800u /* 2026-01-01 12:00:00 UTC */
-
 #define HISTORY(attributes)                                                         \
 	"<pacemaker-result><list name=\"Fencing history\"><fence_event " attributes \
 	"/></list></pacemaker-result>"
-#define SUCCESS_AT(time) HISTORY("action='reboot' status='success' completed='" time "'")
 
-static struct pacemaker_history at_noon(const char *xml)
+static bool is_pending(const char *xml)
 {
-	return pacemaker_history_read(xml, strlen(xml), NOON_S, NOON_S);
+	return pacemaker_history_pending(xml, strlen(xml));
 }
 
-TEST(completion_time_is_read_in_the_formats_of_pacemaker_2_and_3)
+TEST(result_or_error_is_not_a_pending_operation)
 {
-	assert_true(at_noon(SUCCESS_AT("2026-01-01 12:00:00Z")).fenced);
-	assert_true(at_noon(SUCCESS_AT("2026-01-01 13:00:00 +01:00")).fenced);
-	assert_true(at_noon(SUCCESS_AT("2026-01-01 06:30:00.123456 -05:30")).fenced);
-}
-
-TEST(success_does_not_count_outside_the_period_or_with_an_unclear_time)
-{
-	assert_false(at_noon(SUCCESS_AT("2026-01-01 11:59:59Z")).fenced);
-	assert_false(at_noon(SUCCESS_AT("2026-01-01 12:00:01Z")).fenced);
-	assert_false(at_noon(SUCCESS_AT("2026-01-01 12:00:00")).fenced);
-	assert_false(
-		at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'"))
-			.fenced);
-	assert_false(at_noon("error: not connected").fenced);
-}
-
-TEST(failures_are_counted_within_the_period)
-{
-	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 12:00:00Z'"))
-		   .failures,
-	   1);
-	is(at_noon(HISTORY("action='reboot' status='failed' completed='2026-01-01 11:59:59Z'"))
-		   .failures,
-	   0);
-	is(at_noon(SUCCESS_AT("2026-01-01 12:00:00Z")).failures, 0);
+	assert_false(is_pending(HISTORY("status='success'/><fence_event status='failed'")));
+	assert_false(is_pending("error: not connected"));
 }
 
 /* Pacemaker turns a reboot through two outlets into "off" and "on". */
-TEST(second_half_of_a_reboot_is_pending_but_unfencing_is_no_success)
+TEST(second_half_of_a_reboot_is_pending)
 {
-	assert_true(at_noon(HISTORY("action='on' status='pending'")).pending);
-	assert_false(
-		at_noon(HISTORY("action='on' status='success' completed='2026-01-01 12:00:00Z'"))
-			.fenced);
+	assert_true(is_pending(HISTORY("action='on' status='pending'")));
 }
 
-TEST(pending_operation_is_found_before_an_older_one)
+TEST(pending_operation_is_found_after_another_one)
 {
-	assert_true(at_noon(HISTORY("status='pending'/><fence_event status='failed'")).pending);
+	assert_true(is_pending(HISTORY("status='failed'/><fence_event status='pending'")));
 }
 
 #define MONITOR(resources, failures)                                                           \
