@@ -270,7 +270,7 @@ REASON(NODE_LIST_MISMATCH,
        "a running node has a different node list; load the same corosync.conf on all nodes")
 REASON(OUTAGE, "the cluster is running without the quorum disk (outage mode)")
 REASON(OUTAGE_BLOCKED,
-       "missing nodes may be quorate in outage mode; wait for fencing, or verify they are off "
+       "missing nodes may be quorate in outage mode; bring them back, or verify they are off "
        "and run 'qdisk-tool fence-ack --all'")
 REASON(TURN_OVER, "this partition has not fenced the other one in time")
 /* The guard's grant from outage mode applies, while this node has the disk. */
