@@ -3,8 +3,8 @@
 # startup_wait.sh: a node that starts before its peers waits for them, as it does without a quorum
 # disk. Also check what ends that wait. healthy.inc describes the clusters.
 #
-# Environment: PARTS  any of "pair", "three" and "delay" (default: pair and a random other one; all
-#                     with RIG_LONG)
+# Environment: PARTS  any of "pair", "three", "delay" and "missed" (default: pair and a random other
+#                     one; all with RIG_LONG)
 # shellcheck disable=SC2046	# lists of nodes
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
@@ -130,7 +130,7 @@ peer_that_never_arrives_is_fenced_after_the_delay() {
 	await 30 why_names_the_reason
 }
 why_names_the_reason() {
-	node_exec 1 qdisk-tool why n2 | tr -s '\n ' ' ' | grep -q 'n1 decided to fence n2 [^.]*because it has been absent since'
+	node_exec 1 qdisk-tool why n2 | tr -s '\n ' ' ' | grep -q 'n1 decided to fence n2 at [^,]*, because it stayed absent'
 }
 
 last_node_does_not_wait_when_only_qdiskd_restarts() {
@@ -168,6 +168,31 @@ node_waits_beyond_the_delay_without_startup_fencing() {
 	faster_server_waits_after_a_power_failure
 }
 
+# ---- A daemon that has missed the shutdown of its peer's daemon ----
+
+peer_that_was_stopped_meanwhile_keeps_its_power() {
+	qdiskd_stop 1
+	software_stop 2
+	qdiskd_start 1
+	await 90 status_is 1 .pacemaker.state running
+	steadily $WATCH_S power_requests_are ""
+	served_by 1
+	software_start 2
+	completes_without_a_reset
+}
+
+# The fence agent finds n2 off, and switches it on.
+peer_that_has_failed_meanwhile_is_fenced() {
+	qdiskd_stop 1
+	qdiskd_stop 2
+	node_power_cut 2
+	await 60 node_blocked 1 1
+	qdiskd_start 1
+	await 120 node_on 2
+	await 90 node_quorate 1 1
+	await 90 served_by 1
+}
+
 part_pair() {
 	cluster_replace "$kind" 2 1
 	scenario first_node_waits_for_its_stopped_peer
@@ -191,14 +216,21 @@ part_delay() {
 	scenario node_waits_beyond_the_delay_without_startup_fencing
 }
 
+part_missed() {
+	has_disk || return 0
+	cluster_replace "$kind" 2 1
+	scenario peer_that_was_stopped_meanwhile_keeps_its_power
+	scenario peer_that_has_failed_meanwhile_is_fenced
+}
+
 scenario_reset() {
 	[ "$part" = pair ] || { tap_done; exit 1; }
 	cluster_replace "$kind" 2 1
 }
 
-extras=(three delay)
+extras=(three delay missed)
 PARTS=${PARTS:-${RIG_LONG:+pair ${extras[*]}}}
-for part in ${PARTS:-pair ${extras[RANDOM % 2]}}; do
+for part in ${PARTS:-pair ${extras[RANDOM % 3]}}; do
 	diag "PARTS=$part"
 	for kind in $KINDS; do "part_$part"; done
 done
