@@ -46,10 +46,16 @@ static uint64_t next_chance_ms(const struct qd_state *s, uint64_t from_ms)
  *
  * The peer needs eviction_timeout for its verdict, and a cycle each for this node's last write to land,
  * to read it and to act. If that is too late for round 0, the peer may have to win an election too,
- * which takes less than heartbeat_timeout. */
+ * which takes less than heartbeat_timeout.
+ *
+ * A node that can still or again read the peer's heartbeats counts from the last of them, and so never
+ * fences a peer that it sees using the disk. */
 static uint64_t peer_fences_by_ms(const struct qd_state *s)
 {
-	const uint64_t verdict_ms = s->liveness.last_write_ms + s->enforced.eviction_timeout_ms +
+	const uint64_t read_ms = peer_of(s, qd_lowest(peers(s)))->last_heartbeat_ms;
+	const uint64_t used_ms =
+		read_ms > s->liveness.last_write_ms ? read_ms : s->liveness.last_write_ms;
+	const uint64_t verdict_ms = used_ms + s->enforced.eviction_timeout_ms +
 				    3 * (s->params.timings.interval_ms + s->cycle.slow_ms);
 
 	if (verdict_ms <= s->outage.alone_since_ms + s->params.token_ms / 2)

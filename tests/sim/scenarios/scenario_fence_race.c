@@ -117,6 +117,19 @@ SCENARIO(node_without_the_disk_waits_for_the_post_fail_delay_of_its_peer)
 	}
 }
 
+/* A maintenance window keeps node 2 from fencing first. */
+SCENARIO(node_that_can_only_read_the_disk_fences_only_a_silent_peer)
+{
+	pair_runs(w, 1);
+	w->node[0].write_protected = true;
+	qd_engine_maintenance(&w->node[1].d.engine, 3600);
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 60000);
+	EXPECT(!w->node[0].command[1].sent_at, "node 1 fences a peer that writes heartbeats");
+	sim_power_off(w, &w->node[1], "dies");
+	EXPECT(survivor(w) == 0, "node 1 does not take over");
+}
+
 /* In half of the runs, Pacemaker fences as soon as the disk has made its node quorate. */
 SCENARIO(one_node_survives_if_the_disk_returns_during_the_race)
 {
