@@ -176,9 +176,11 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 	} else if (qd_block_heartbeat_seq(b) != qd_block_heartbeat_seq(&m->block)) {
 		/* A new heartbeat proves that a successful fencing did not stop the peer, unless
 		 * the heartbeat may have been written before the fencing. That is possible in two
-		 * cases: this is the first read after this node's own timeout, or the peer was
-		 * fenced on request while running, and its agent succeeded only a moment ago. */
-		if (peer_fenced(m) && m->tick_known && !m->evict_next_tick)
+		 * cases: this is the first good read of the slot after this node's own timeout, or
+		 * the peer was fenced on request while running, and its agent succeeded only a
+		 * moment ago. */
+		if (peer_fenced(m) && m->tick_known && m->read_ms >= s->self.start_ms &&
+		    !m->evict_next_tick)
 			fence_disproved(s, id, in->now_ms, out);
 		/* An administrator can unfence a running node that is not evicted at any time. */
 		if (peer_fabric_fenced(m) && !peer_evicted(m) && !m->evict_next_tick)

@@ -450,7 +450,7 @@ SCENARIO(node_fenced_during_an_outage_counts_as_fenced_only_until_it_rejoins)
 }
 
 /* Node 2 wrote its last heartbeats after the survivor had lost the disk. */
-SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
+static void old_heartbeats_appear(struct sim_world *w, bool unreadable_at_first)
 {
 	cluster_runs(w, 2);
 	disk_is_with(w, 2);
@@ -459,9 +459,19 @@ SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
 	sim_stage_pass(w, 20 * SECOND);
 	sim_power_off(w, &w->node[1], "dies");
 	takes_over(w, 0);
+	if (unreadable_at_first)
+		sim_disk_blind(w, &w->node[0], 2);
 	stay_quorate_past_outage(w, 1);
+	sim_disk_unblind(w, &w->node[0]);
+	stay_quorate(w, 1, 5);
 	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_FALSE_SUCCESS, 0, 0, 0),
 	       "the agent is said to have lied");
+}
+
+SCENARIO(heartbeats_hidden_by_an_outage_do_not_disprove_successful_fencing)
+{
+	old_heartbeats_appear(w, /* unreadable_at_first */ false);
+	old_heartbeats_appear(w, /* unreadable_at_first */ true);
 }
 
 SCENARIO(node_that_boots_alone_fences_peers_that_may_be_in_outage_mode)
