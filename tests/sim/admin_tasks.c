@@ -24,6 +24,7 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->min_score = c->reboot = c->allow_kill = QD_UNSET;
 	c->fast_failover = conf->fast_failover;
 	c->wait_for_last = conf->wait_for_last;
+	c->startup_fence_delay_ms = conf->startup_fence_delay_ms;
 	c->fence_delay_ms = QD_UNSET;
 	c->tko_up = c->upgrade_wait = c->master_wait = QD_UNSET;
 	c->interval_ms = conf->slow ? 500 : QD_UNSET;
@@ -165,6 +166,7 @@ void sim_tasks_begin(struct sim_world *w)
 		w->conf.consensus_ms = w->setup.consensus_ms;
 	w->conf.fast_failover = w->setup.fast_failover;
 	w->conf.wait_for_last = w->setup.wait_for_last;
+	w->conf.startup_fence_delay_ms = w->setup.startup_fence_delay_ms;
 	w->conf.one_file = habit(w, &w->plan, 500);
 	if (w->setup.kind == SIM_TASKS || w->setup.kind == SIM_OUTAGE)
 		w->conf.one_file = w->setup.without_cluster_conf & 1;

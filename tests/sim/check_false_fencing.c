@@ -185,12 +185,33 @@ static uint64_t heartbeat_found(const struct sim_world *w, const struct sim_node
 								  : w->storage.completed[id];
 }
 
-/* Without the disk, `by` cannot see the heartbeats of a node in another partition. */
-static bool wins_without_disk(const struct sim_node *by, const struct sim_node *victim)
+/* Return true if `by` has won the race of a pair. The victim must have been a member since the corosync
+ * of `by` started. It must also have had fence_delay to fence first, both since their separation and
+ * since it could have declared `by` dead. */
+static bool wins_without_disk(const struct sim_world *w, const struct sim_node *by,
+			      const struct sim_node *victim)
+{
+	const struct qd_params *p = &by->d.engine.state.params;
+	const uint64_t delay = 1000 * (uint64_t)p->fence_delay_ms;
+	const uint64_t verdict = 1000 * by->d.engine.state.enforced.eviction_timeout_ms;
+
+	if (qd_count(p->nodes) != 2 || !p->outage_mode || !qd_has(by->joined, victim->id))
+		return false;
+	return by->alone_at && w->now - by->alone_at >= sim_drifted(w, delay) &&
+	       w->now - by->heartbeat_start >= sim_drifted(w, verdict + delay);
+}
+
+void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *by,
+				    const struct sim_node *victim)
 {
 	const struct qd_state *s = &by->d.engine.state;
 
-	return qd_runs_without_disk(s) && !qd_has(by->co.members & s->cs.members, victim->id);
+	if (s->self.has_heartbeat && !s->self.heartbeat_lapsed)
+		return;
+	if (s->peer[victim->id - 1].fence_request == QD_FENCE_REQUEST_NONE &&
+	    !wins_without_disk(w, by, victim))
+		sim_fail(w, "no-false-fencing", victim->id,
+			 "is fenced by a node without the disk that may not do so");
 }
 
 /* no-eviction-of-silent-member: without fast_failover, `by` leaves a silent node to corosync. The
@@ -231,7 +252,7 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	    !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
 		sim_fail(w, "quorum-during-outage", victim->id, "is in outage mode, and is reset");
 	if (exempt(w, by, victim) || already_declared_dead(w, victim) ||
-	    (by && wins_without_disk(by, victim)))
+	    (by && wins_without_disk(w, by, victim)))
 		return;
 
 	/* A new master still publishes the eviction of a node that it has fenced as a bidder. */

@@ -70,7 +70,7 @@ static void view_is_recorded(struct sim_world *w, const struct sim_node *n)
 	}
 }
 
-/* last-node-starts: a partition with a member of the last quorate membership waits for no node. */
+/* last-node-starts: a partition with a member of the last quorate membership waits for no node's data. */
 static void check_wait(struct sim_world *w, const struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
@@ -79,6 +79,8 @@ static void check_wait(struct sim_world *w, const struct sim_node *n)
 	if (s->vote.reason != QD_REASON_STARTUP_WAIT)
 		return;
 	w->stats.outdated_cycles++;
+	if (!s->outdated.newer)
+		return;
 	if (!s->params.wait_for_last)
 		sim_fail(w, "last-node-starts", n->id, "waits although wait_for_last is off");
 	for_each_node (id, last->rounds >= ROUNDS_TO_AGREE ? last->members & s->cs.members : 0) {
@@ -117,7 +119,7 @@ static bool may_start(const struct sim_world *w, const struct sim_node *n)
 {
 	const struct sim_last_quorate *last = &w->check.last;
 
-	return n->was_quorate || qd_has(last->members, n->id) ||
+	return n->data_accepted || qd_has(last->members, n->id) ||
 	       last->quorate_at[n->id] >= last->reported_at;
 }
 
@@ -126,6 +128,8 @@ void sim_check_not_outdated(struct sim_world *w, const struct sim_node *n, const
 	const struct qd_state *s = &n->d.engine.state;
 
 	if (!s->params.wait_for_last || !w->check.last.members || !disk_can_know(w))
+		return;
+	if (sim_partition_was_quorate(w, n))
 		return;
 
 	/* The node has not been able to read the disk since the record was written. */

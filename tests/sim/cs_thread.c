@@ -118,7 +118,7 @@ void sim_cs_thread_connect(struct sim_world *w, struct sim_node *n)
 		sim_cpg_begin(n);
 	}
 	n->cs_thread.cs.connected = true;
-	n->cs_thread.cs.instance = n->corosync_starts;
+	n->cs_thread.cs.instance = n->co_gen;
 	n->cs_thread.cs.process_exited = false;
 	if (n->cs_thread.registering || !n->cs_thread.unregister)
 		register_call(w, n);

@@ -85,8 +85,10 @@ static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 	struct sim_node *n = node_of(ctx);
 
 	sim_check_vote(n->world, n, ring, cast);
-	if (cast)
+	if (cast) {
 		sim_check_not_outdated(n->world, n, "casts the vote with outdated data");
+		sim_check_startup_wait(n->world, n, "casts the vote during the startup wait");
+	}
 	n->cs_thread.vote.seq = seq;
 	n->cs_thread.vote.ring = ring;
 	n->cs_thread.vote.cast = cast || n->world->setup.defects & SIM_DEFECT_VOTE;
@@ -150,6 +152,9 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	uint64_t acts_at = 0;
 
 	sim_check_not_outdated(w, n, "fences a node although its own data is outdated");
+	sim_check_startup_wait(w, n, "fences a node during the startup wait");
+	if (victim)
+		sim_check_fencing_without_disk(w, n, victim);
 	if (!incarnation && !qd_runs_without_disk(&n->d.engine.state) &&
 	    !qd_has(w->check.fence_requested | w->check.forged, node_id))
 		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");
@@ -182,8 +187,10 @@ void sim_fence_hit(struct sim_world *w, uint32_t victim)
 {
 	struct sim_node *v = sim_by_id(w, victim);
 
-	if (v && v->on)
-		sim_power_off(w, v, "is fenced");
+	if (!v)
+		return;
+	sim_power_off(w, v, "is fenced");
+	sim_check_known_off(w, victim);
 }
 
 void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
@@ -202,6 +209,8 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	}
 	if (f->result == QD_FENCE_FABRIC && v && v->on)
 		v->fabric_fenced = true;
+	if (f->result != QD_FENCE_FAILED)
+		n->absence[victim].confirmed_at = w->now;
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result,
 			 !w->setup.second_hand_per_mille ||
 				 !sim_rng_chance(&w->rng, w->setup.second_hand_per_mille));

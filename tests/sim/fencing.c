@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Fence requests from a resource manager, and the property fenced-is-dead. */
+/* Fence requests from a resource manager, confirmations, and the property fenced-is-dead. */
 #include "sim.h"
 
 /* fenced-is-dead: an incarnation that a node considers fenced is no longer running, and has not
@@ -14,6 +14,10 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 
 		if (v->id != victim || v->is_cman || v->spare || w->setup.spares ||
 		    w->check.excused >> i & 1)
+			continue;
+
+		/* An administrator may confirm a machine that is on, but runs no cluster software. */
+		if (n->absence[victim].confirmed_at == w->now && !v->running && !v->co.up)
 			continue;
 
 		/* Without the disk, neither node knows an incarnation, so 0 would match any boot. */
@@ -42,4 +46,26 @@ void sim_request_fence(struct sim_world *w, struct sim_node *n)
 	sim_trace_add(w, master->id, "is asked to fence node %llu", n->id, 0, 0);
 	sim_check_fence_requested(w, master, n->id);
 	qd_engine_fence(&master->d.engine, n->id, w->setup.poison_pill);
+}
+
+bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id)
+{
+	const struct qd_state *s = &n->d.engine.state;
+
+	if (qd_peer_may_be_running(s, id))
+		return false;
+	sim_trace_add(w, n->id, "the administrator confirms that node %llu is off", id, 0, 0);
+	n->absence[id].confirmed_at = w->now;
+	sim_check_known_off(w, id);
+	qd_engine_fenced(&n->d.engine, id, s->peer[id - 1].block.incarnation, QD_FENCE_SUCCESS,
+			 /* first_hand */ true);
+	return true;
+}
+
+void sim_confirmations_tick(struct sim_world *w, struct sim_node *n)
+{
+	for_each_node (id, w->setup.confirmations ? n->d.engine.state.outdated.awaited : 0) {
+		if (!sim_by_id(w, id)->on && sim_rng_chance(&w->rng, 200))
+			(void)sim_confirm(w, n, id); /* the administrator tries again later */
+	}
 }

@@ -123,6 +123,10 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim);
 /* fencing.c */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim);
 void sim_request_fence(struct sim_world *w, struct sim_node *n);
+/** Run "qdisk-tool fence-ack" for node `id` on `n`. Returns false if the daemon refuses. */
+bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id);
+/** With sim_setup.confirmations, sometimes confirm a node for which `n` waits and which is off. */
+void sim_confirmations_tick(struct sim_world *w, struct sim_node *n);
 void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim);
 
 /* disk.c */
@@ -268,6 +272,8 @@ void sim_check_exit(struct sim_world *w, struct sim_node *n, int status);
 /** Record that `by` starts to fence this incarnation of node `id`. */
 void sim_check_fence_start(struct sim_world *w, const struct sim_node *by, uint32_t id,
 			   uint64_t incarnation);
+/** A fence device or an administrator has stopped the incarnation in this slot, so it may be evicted. */
+void sim_check_known_off(struct sim_world *w, uint32_t id);
 /* Return true if this incarnation has already been evicted or declared dead. */
 bool sim_declared_dead(const struct sim_world *w, uint32_t node_id, uint64_t incarnation);
 /* Return the shortest time that a period of `us` on one node's clock can last on another's. */
@@ -285,6 +291,9 @@ void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct si
 void sim_liveness_processed(struct sim_world *w, const struct sim_node *by);
 void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 			     const struct sim_node *victim, const char *what);
+/** Check that `by` has the disk, has been asked to fence the victim, or has won the race of a pair. */
+void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *by,
+				    const struct sim_node *victim);
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id);
 void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self_fence reason);
 void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim);
@@ -308,6 +317,16 @@ void sim_last_quorate_forget(struct sim_world *w);
 void sim_check_last_quorate(struct sim_world *w, struct sim_node *n);
 /** Check no-outdated-start when `n` casts the vote or fences. `what` describes the violation. */
 void sim_check_not_outdated(struct sim_world *w, const struct sim_node *n, const char *what);
+
+/* check_startup_wait.c */
+/** Call this when the corosync of `n` starts. */
+void sim_startup_begins(const struct sim_world *w, struct sim_node *n);
+/** Return true if `n` or one of its members has been quorate since its corosync started. */
+bool sim_partition_was_quorate(struct sim_world *w, const struct sim_node *n);
+/** Record what the membership and the last read show of the other nodes. Call this after each cycle. */
+void sim_absences_track(struct sim_node *n);
+/** Check no-early-start when `n` casts the vote or fences. `what` describes the violation. */
+void sim_check_startup_wait(struct sim_world *w, const struct sim_node *n, const char *what);
 
 /* check_view_overlap.c */
 /** Check bounded-view-overlap for the view that `n` reports. Call this after each of its ticks. */

@@ -100,7 +100,7 @@ void sim_report_totals(const struct sim_stats *s, double wall, double cpu, const
 	printf("%s%" PRIu64 " masters by election, %" PRIu64 " evictions, %" PRIu64
 	       " self-fences, %" PRIu64 " rejoins, %" PRIu64 " fencings, %" PRIu64
 	       " corosyncs ended for a stale vote, %" PRIu64
-	       " nodes went on without the disk, %" PRIu64 " cycles waited for a newer node\n"
+	       " nodes went on without the disk, %" PRIu64 " cycles in the startup wait\n"
 	       "%sfaults:",
 	       prefix, s->elections, s->evictions, s->self_fences, s->rejoins, s->fences,
 	       s->killed_corosyncs, s->outage_mode_entries, s->outdated_cycles, prefix);

@@ -189,3 +189,23 @@ SCENARIO(one_node_survives_if_the_first_attempts_fail)
 		(void)survivor(w); /* either may win */
 	}
 }
+
+SCENARIO(checker_excuses_mutual_fencing_by_devices_that_outlast_fence_delay)
+{
+	pair_runs_without_disk(w, 1);
+	w->setup.fence_min_ms = w->setup.fence_max_ms = 2 * FENCE_DELAY_MS;
+	sim_stage_networks(w, "ab");
+	AWAIT(!w->node[0].on && !w->node[1].on, 100000);
+}
+
+/* The stall moves the first round of node 1 onto that of node 2. */
+SCENARIO(checker_excuses_mutual_fencing_if_a_daemon_learns_of_the_separation_late)
+{
+	pair_runs_without_disk(w, 1);
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 5000);
+	sim_daemon_pause(w, &w->node[0]);
+	sim_stage_wait(w, 6000);
+	sim_daemon_resume(w, &w->node[0]);
+	AWAIT(!w->node[0].on && !w->node[1].on, 100000);
+}

@@ -90,6 +90,27 @@ static void reboot(struct sim_world *w, struct sim_node *n)
 	sim_boot(w, n);
 }
 
+/* During an outage, the other machines fence the isolated node 2. It boots, and alone regains the
+ * disk, on which they look dead. They must stay quorate for the five minutes after that. */
+static void fenced_node_boots_with_the_disk(struct sim_world *w, uint32_t nodes, uint32_t delay_ms)
+{
+	struct sim_setup s = setup_of(nodes);
+
+	s.startup_fence_delay_ms = delay_ms;
+	sim_stage(w, s);
+	disk_is_with(w, 0);
+	sim_stage_pass(w, 20 * SECOND);
+	w->node[0].pacemaker = (struct sim_pacemaker){
+		.runs = nodes > 2, .freezes = true, .device_works = true, .operation_ms = 4000
+	};
+	sim_stage_networks(w, "aba");
+	AWAIT(!w->node[1].on, 10000);
+	sim_stage_pass(w, 5 * SECOND);
+	disk_is_with(w, 2);
+	sim_boot(w, &w->node[1]);
+	stay_quorate(w, nodes > 2 ? 5 : 1, 300);
+}
+
 /* ---- A pair ---- */
 
 SCENARIO(survivor_of_a_pair_fences_once_and_takes_over_without_the_disk)
@@ -201,23 +222,6 @@ SCENARIO(restart_of_a_shared_switch_resets_no_node)
 	}
 }
 
-/* The survivor still votes by its news when the victim boots with the disk, on which it finds only an
- * old mark. */
-SCENARIO(fenced_node_that_boots_with_the_disk_has_no_vote)
-{
-	outage(w, 2);
-	sim_stage_networks(w, "ab");
-	takes_over(w, 0);
-	w->setup.fence_ok_per_mille = 0;
-	disk_is_with(w, 2);
-	sim_boot(w, &w->node[1]);
-	stay_quorate(w, 1, 90);
-	EXPECT(sim_stage_log_count(w, QD_LOGMSG_OUTAGE_WAITS, 2, 1, 0), "node 2 does not wait");
-	disk_is_with(w, 3);
-	sim_stage_networks(w, "aa");
-	AWAIT(sim_goal_settled(w), 10000);
-}
-
 SCENARIO(node_that_boots_without_the_disk_neither_votes_nor_fences_until_it_has_joined)
 {
 	cluster_runs(w, 2);
@@ -292,15 +296,25 @@ SCENARIO(majority_stays_quorate_when_a_node_dies_during_an_outage)
 	}
 }
 
-SCENARIO(minority_that_regains_the_disk_has_no_vote_even_after_a_reboot)
+SCENARIO(minority_that_regains_the_disk_resets_a_majority_that_does_not_fence_it)
 {
-	outage(w, 3);
-	w->setup.fence_ok_per_mille = 0;
-	sim_stage_networks(w, "aba");
-	disk_is_with(w, 2);
-	stay_quorate(w, 5, 60);
-	reboot(w, &w->node[1]);
-	stay_quorate_past_outage(w, 5);
+	for (unsigned majority_fences = 0; majority_fences < 2; majority_fences++) {
+		outage(w, 3);
+		w->node[0].pacemaker = (struct sim_pacemaker){ .runs = majority_fences,
+							       .freezes = true,
+							       .device_works = true,
+							       .operation_ms = 4000 };
+		sim_stage_networks(w, "aba");
+		AWAIT(w->node[1].co.members == qd_bit(2), 10000);
+		disk_is_with(w, 2);
+		stay_quorate(w, 5, 15);
+		if (majority_fences) {
+			stay_quorate_past_outage(w, 5);
+			continue;
+		}
+		takes_over(w, 1);
+		EXPECT(!w->node[0].on && !w->node[2].on, "node 2 votes beside the majority");
+	}
 }
 
 SCENARIO(half_of_four_nodes_votes_only_through_the_disk)
@@ -351,6 +365,27 @@ SCENARIO(disk_decides_a_split_of_the_last_two_of_three_nodes)
 }
 
 /* ---- Clusters of any size ---- */
+
+/* This is the exception that qdisk-safety(7) states. */
+SCENARIO(fenced_node_that_boots_with_the_disk_resets_the_survivors_after_the_wait)
+{
+	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
+		fenced_node_boots_with_the_disk(w, nodes, 300000);
+		takes_over(w, 1);
+		EXPECT(!w->node[0].on && (nodes == 2 || !w->node[2].on),
+		       "node 2 votes beside a survivor");
+	}
+}
+
+SCENARIO(fenced_node_that_boots_with_the_disk_resets_no_node_if_the_wait_never_ends)
+{
+	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
+		fenced_node_boots_with_the_disk(w, nodes, QD_NEVER);
+		stay_quorate_past_outage(w, 1);
+		sim_stage_networks(w, "aaa");
+		AWAIT(sim_goal_settled(w), 10000);
+	}
+}
 
 SCENARIO(peers_stay_quorate_when_a_node_shuts_down_during_an_outage)
 {

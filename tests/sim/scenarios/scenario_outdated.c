@@ -172,19 +172,28 @@ SCENARIO(record_survives_a_lost_write_cache)
 	waits_for(w, &w->node[1], 1);
 }
 
-/* Node 2 loses a partition, and its daemon and its corosync restart before node 1 dies. */
-SCENARIO(node_that_was_quorate_since_it_booted_takes_over)
+/* Node 2 loses a partition, and its daemon restarts before node 1 dies. */
+static void loser_restarts(struct sim_world *w, bool with_corosync)
 {
 	node_1_is_master(w, 2);
 	sim_stage_networks(w, "ab");
 	sim_stage_wait(w, 30000);
 	EXPECT(w->check.last.members == 1, "node 1 has not won");
 	sim_daemon_kill(w, &w->node[1]);
-	sim_corosync_stop(w, &w->node[1], /* clean */ true);
-	sim_corosync_start(w, &w->node[1]);
+	if (with_corosync) {
+		sim_corosync_stop(w, &w->node[1], /* clean */ true);
+		sim_corosync_start(w, &w->node[1]);
+	}
 	sim_daemon_start(w, &w->node[1]);
 	lose_power(w, 1);
+}
+
+SCENARIO(node_that_was_quorate_takes_over_until_its_corosync_restarts)
+{
+	loser_restarts(w, /* with_corosync */ false);
 	starts(w, 2);
+	loser_restarts(w, /* with_corosync */ true);
+	waits_for(w, &w->node[1], 1);
 }
 
 /* Nodes 1 and 3 have lost a partition. Node 1 boots, and must still vote together with node 3. */
@@ -246,7 +255,7 @@ SCENARIO(administrator_lets_an_outdated_node_start_and_the_other_becomes_outdate
 	node_1_runs_last(w, setup_of(2), /* clean */ true);
 	boot(w, 2);
 	waits_for(w, &w->node[1], 1);
-	w->node[1].was_quorate = true;
+	w->node[1].data_accepted = true;
 	qd_engine_accept_outdated(&w->node[1].d.engine);
 	starts(w, 2);
 	shut_down(w, &w->node[1]);

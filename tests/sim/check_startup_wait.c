@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The property no-early-start of qdisk-safety(7).
+ *
+ * The checker does not ask a daemon whether it waits. It follows the corosync processes, their
+ * memberships, the blocks that the disk has delivered to each machine, and the confirmations. */
+#include "sim.h"
+
+void sim_startup_begins(const struct sim_world *w, struct sim_node *n)
+{
+	if (n->was_quorate)
+		n->was_quorate_until = w->now;
+	n->was_quorate = n->data_accepted = false;
+	n->joined = 0;
+	for (uint32_t id = 0; id < SIM_SLOTS; id++)
+		n->absence[id] = (struct sim_absence){ .since = w->now };
+}
+
+/* The membership of `n` may still contain an earlier corosync process of a member. */
+bool sim_partition_was_quorate(struct sim_world *w, const struct sim_node *n)
+{
+	for_each_node (id, n->cs_thread.cs.members & ~qd_bit(n->id)) {
+		const struct sim_node *member = sim_by_id(w, id);
+
+		if (member->was_quorate || member->was_quorate_until > n->co.ring_at)
+			return true;
+	}
+	return n->was_quorate;
+}
+
+static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
+			  struct sim_absence *a)
+{
+	const struct qd_block *b = &slot->block;
+	const bool fenced = slot->eviction.fenced && slot->eviction.incarnation == b->incarnation;
+
+	if (a->incarnation != b->incarnation)
+		a->since = n->read_start;
+	a->incarnation = b->incarnation;
+	a->on_purpose = fenced || (b->ext.flags & QD_EXT_LEAVING);
+}
+
+void sim_absences_track(struct sim_node *n)
+{
+	for_each_node (id, n->was_quorate ? 0 : n->d.params.nodes) {
+		const struct qd_slot *slot = &n->d.engine.slots[id - 1];
+
+		if (qd_has(n->co.members & n->cs_thread.cs.members, id))
+			n->absence[id] = (struct sim_absence){ .since = n->read_start };
+		else if (n->d.engine.read_io == QD_IO_OK && slot->result == QD_SLOT_OK)
+			slot_was_read(n, slot, &n->absence[id]);
+	}
+}
+
+/* Return true if a starting partition must still wait for this absent node. */
+static bool is_spared(const struct sim_world *w, const struct sim_absence *a)
+{
+	const uint32_t delay_ms = w->setup.startup_fence_delay_ms;
+
+	if (a->confirmed_at >= a->since)
+		return false;
+	if (a->on_purpose || delay_ms == QD_NEVER || w->setup.startup == QD_STARTUP_FORBIDS_FENCING)
+		return true;
+	return w->now - a->since < sim_drifted(w, 1000 * (uint64_t)delay_ms);
+}
+
+void sim_check_startup_wait(struct sim_world *w, const struct sim_node *n, const char *what)
+{
+	const qd_mask nodes = n->d.engine.state.params.nodes;
+	const qd_mask members = n->cs_thread.cs.members | qd_bit(n->id);
+
+	if (!w->setup.startup_fence_delay_ms || w->setup.startup == QD_STARTUP_NOTHING_FENCES)
+		return;
+	if (qd_is_majority(members, nodes) || sim_partition_was_quorate(w, n))
+		return;
+	for_each_node (id, nodes & ~members) {
+		if (is_spared(w, &n->absence[id]))
+			sim_fail(w, "no-early-start", n->id, what);
+	}
+}
