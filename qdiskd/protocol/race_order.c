@@ -49,12 +49,14 @@ static uint64_t next_chance_ms(const struct qd_state *s, uint64_t from_ms)
  * which takes less than heartbeat_timeout.
  *
  * A node that can still or again read the peer's heartbeats counts from the last of them, and so never
- * fences a peer that it sees using the disk. */
+ * fences a peer that it sees using the disk. A daemon that has not written yet counts from its start,
+ * because its predecessor may have. */
 static uint64_t peer_fences_by_ms(const struct qd_state *s)
 {
 	const uint64_t read_ms = peer_of(s, qd_lowest(peers(s)))->last_heartbeat_ms;
-	const uint64_t used_ms =
-		read_ms > s->liveness.last_write_ms ? read_ms : s->liveness.last_write_ms;
+	const uint64_t wrote_ms =
+		s->liveness.last_write_ms ? s->liveness.last_write_ms : s->self.start_ms;
+	const uint64_t used_ms = read_ms > wrote_ms ? read_ms : wrote_ms;
 	const uint64_t verdict_ms = used_ms + s->enforced.eviction_timeout_ms +
 				    3 * (s->params.timings.interval_ms + s->cycle.slow_ms);
 
