@@ -458,8 +458,7 @@ nodes_rejoin() {
 
 all_have_rejoined() {
 	# shellcheck disable=SC2046	# a list of nodes
-	await 180 pacemaker_online $(all_nodes)
-	pacemaker_is_idle
+	await 180 pacemaker_online $(all_nodes) && pacemaker_is_idle || return 1
 	! has_disk || await 90 status_is 1 .safe true
 }
 
@@ -503,7 +502,8 @@ fault_quick_reboot() {
 	may_report 'unknown|fence-request' "$1"
 	node_reset "$1"
 	await 30 has_died "$1"
-	all_have_rejoined
+	# A BMC that has accepted the command may still cut the power after the node has rejoined.
+	await 300 all_have_rejoined
 }
 
 # The node loses power, is switched on by its fencing, and rejoins. Then the other node loses power.
