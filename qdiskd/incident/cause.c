@@ -362,8 +362,11 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 
 		return outage || removed ? NULL : silence;
 	}
-	if (incident_event(i, id, "stopping "))
-		return silence ? silence : verdict;
+	if (incident_event(i, id, "stopping ")) {
+		const bool confirmed = verdict && event_is(verdict, "fence-confirmed ");
+
+		return silence || confirmed ? silence : verdict;
+	}
 	for_each_event (e, i) {
 		/* The removal of a node that an earlier incident has lost is no further loss. */
 		if (lost_earlier && !qd_has(e->left, id))

@@ -166,7 +166,7 @@ TEST(node_that_stays_off_after_a_blackout_is_not_reported_as_quorate, pair)
 	assert_causes(2, "blackout?");
 	has(text, "Cause: Unknown: ");
 	has(text, "end at about 22:15:00");
-	has(text, "At 22:30:00, an administrator on n2 confirmed that n1 was powered off.");
+	has(text, "At 22:30:00, an administrator on n2 confirmed that n1 was down.");
 	assert_quorum(1, "quorate 98, unknown 100");
 	lacks(text, "kept quorum");
 	lacks(text, "was fenced");
@@ -966,3 +966,5 @@ CASE(fencing_of_a_stopped_node_has_a_cause, pair, put(100, 2, "stopping", 2),
      fences_n2(120, QD_FENCE_REASON_ABSENT), assert_causes(1, "stop+fence-decision"))
 CASE(fencing_has_a_reason_although_the_failure_has_none, pair, dies(100, 2, 1),
      fences_n2(104, QD_FENCE_REASON_DEAD), assert_causes(1, "unknown"))
+CASE(confirmation_of_a_stopped_node_is_no_further_loss, pair, put(100, 2, "stopping", 2),
+     put(120, 1, "fence-confirmed", 2), put(120, 1, "node-fenced", 2), assert_causes(1, "stop"))
