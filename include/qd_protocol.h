@@ -119,6 +119,9 @@ struct qd_fencing_input {
 	enum qd_pacemaker_fencing pacemaker;
 	enum qd_fencer fencer;
 	enum qd_startup_fencing startup;
+	/* The nodes that an administrator has confirmed, but that Pacemaker would fence nevertheless. It
+	 * forgets all confirmations when it restarts. */
+	qd_mask forgotten;
 	/* A success of Pacemaker's fencing does not prove that the victim has stopped, so outage mode is
 	 * not used. Storage fencing leaves the victim running, and sbd, a watchdog or a poison pill rely
 	 * on its loss of quorum or of the disk. */

@@ -139,12 +139,19 @@ static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_in
 	return nodes;
 }
 
+/* Return the nodes whose confirmation counts. While the wait lasts, Pacemaker must still know of it too.
+ * Afterward, this node may have fenced them itself, which must not begin another wait. */
+static qd_mask confirmed_nodes(const struct qd_state *s, const struct qd_input *in)
+{
+	return s->outdated.confirmed & ~(s->outdated.awaited ? in->fencing.forgotten : 0);
+}
+
 /* Find the absent nodes that must not be fenced yet. A majority spares none, because it would start
  * without a quorum disk too. */
 static void spared_update(struct qd_state *s, const struct qd_input *in)
 {
 	const qd_mask present = present_members(s);
-	const qd_mask absent = peers(s) & ~present & ~s->outdated.confirmed;
+	const qd_mask absent = peers(s) & ~present & ~confirmed_nodes(s, in);
 
 	if (!s->params.startup_fence_delay_ms || in->fencing.startup == QD_STARTUP_NOTHING_FENCES)
 		return;

@@ -104,6 +104,11 @@ TEST(fence_methods_cause_the_startup_wait_without_pacemaker, setup)
 	is(d.engine.fencing.startup, QD_STARTUP_FENCES);
 }
 
+CASE(confirmation_is_forgotten_if_pacemaker_shows_the_node_as_unclean, setup,
+     d.fencing.confirmed_ms[1] = d.fencing.confirmed_ms[2] = clock_ms,
+     pacemaker.cluster.nodes.unclean = qd_bit(2) | qd_bit(4), (void)pass(60),
+     is(d.engine.fencing.forgotten, qd_bit(2)))
+
 CASE(cluster_without_pacemaker_is_not_surveyed, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
      d.cs_state.members = 1, is(pass(600), 0))
 

@@ -190,6 +190,11 @@ CASE(confirmation_covers_only_the_named_node, starting, is_confirmed(1), is(awai
      is_confirmed(3), assert_runs())
 CASE(confirmation_ends_with_a_new_daemon_of_the_peer, starting, is_confirmed(1),
      peer(1)->incarnation++, cycle(), is(awaited(), N1 | N3))
+CASE(confirmation_does_not_count_while_pacemaker_has_forgotten_it, starting, is_confirmed(1),
+     m.in.fencing.forgotten = N1, is_confirmed(3), assert_waits_for_good(N1),
+     m.in.fencing.forgotten = 0, assert_runs())
+CASE(forgotten_confirmation_begins_no_second_wait, starting, is_confirmed(1), is_confirmed(3),
+     m.in.fencing.forgotten = N1, assert_runs())
 CASE(failed_fencing_is_no_confirmation, starting,
      fencing_ends(1, peer(1)->incarnation, QD_FENCE_FAILED), is(awaited(), N1 | N3))
 CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTDATED, 50),
