@@ -534,6 +534,8 @@ CASE(restarted_daemon_fences_a_stopped_peer_only_if_pacemaker_would, has_missed_
 CASE(restarted_daemon_races_a_stopped_peer_only_if_it_has_run_since, has_missed_the_shutdown,
      disk_fails_for_all(), is(probes(), 0), m.in.cs.daemons = 3, ticks_without_disk(1),
      is(probes(), 1))
+CASE(stopping_daemon_does_not_race, has_missed_the_shutdown, disk_fails_for_all(),
+     event(QD_INPUT_STOP, 60), m.in.cs.daemons = 3, ticks_without_disk(1), is(probes(), 0))
 CASE(unreleased_node_does_not_trust_a_shutdown_record, boots_alone, peer(2)->state = QD_STATE_NONE,
      peer(2)->ext.flags |= QD_EXT_LEAVING, cycles(LONG), is(m.votes[1], 0), is(m.fenced, 2))
 CASE(unreleased_node_fences_again_if_the_result_is_not_first_hand, boots_alone, cycles(LONG),

@@ -97,6 +97,7 @@ TEST(next_daemon_remembers_that_the_node_was_quorate, follower)
 	outdated();
 	qd_recall(&m.s, memory);
 	assert_runs();
+	assert_true(m.s.outdated.joined);
 }
 
 TEST(next_daemon_does_not_credit_another_corosync_with_quorum, follower)
@@ -195,6 +196,16 @@ CASE(confirmation_does_not_count_while_pacemaker_has_forgotten_it, starting, is_
      m.in.fencing.forgotten = 0, assert_runs())
 CASE(forgotten_confirmation_begins_no_second_wait, starting, is_confirmed(1), is_confirmed(3),
      m.in.fencing.forgotten = N1, assert_runs())
+CASE(confirmation_ends_with_corosync, starting, is_confirmed(1), corosync_restarts_alone(), cycle(),
+     is(awaited(), N1 | N3))
+CASE(acceptance_of_the_data_ends_with_corosync, outdated, event(QD_INPUT_ACCEPT_OUTDATED, 50),
+     corosync_restarts_alone(), cycle(), is(m.s.outdated.newer, N1))
+CASE(member_that_has_left_for_a_newer_membership_makes_no_majority, starting,
+     peers_are(N1, QD_STATE_RUN), inquorate_with(N1 | N2), peer_ring(1, 99, N1), cycles(3),
+     is(awaited(), N1 | N3))
+CASE(peer_whose_slot_was_never_read_is_awaited_for_good, booted,
+     m.s.params.startup_fence_delay_ms = INTERVAL, tick(), read_fails(QD_IO_ERROR),
+     assert_true(m.s.outdated.unlimited))
 CASE(failed_fencing_is_no_confirmation, starting,
      fencing_ends(1, peer(1)->incarnation, QD_FENCE_FAILED), is(awaited(), N1 | N3))
 CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTDATED, 50),
