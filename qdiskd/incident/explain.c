@@ -467,8 +467,8 @@ static void describe_removal(const struct incident *i, uint32_t id, char *text)
 	else if (!fenced && !has_left(i, id) && (e = incident_event(i, id, "node-evicted ")))
 		ADD(" %s evicted %s at %s.", NAME(e->data.writer), NAME(id), TIME(e->at_ms));
 	if ((e = incident_event(i, id, "fence-confirmed ")))
-		ADD(" At %s, an administrator on %s confirmed that %s was down.", TIME(e->at_ms),
-		    NAME(e->data.writer), NAME(id));
+		ADD(" At %s, an administrator confirmed that %s was down.", TIME(e->at_ms),
+		    NAME(id));
 
 	/* The record may be much later than the fencing, if the node that ran the agent died. */
 	if (fenced)

@@ -166,7 +166,7 @@ TEST(node_that_stays_off_after_a_blackout_is_not_reported_as_quorate, pair)
 	assert_causes(2, "blackout?");
 	has(text, "Cause: Unknown: ");
 	has(text, "end at about 22:15:00");
-	has(text, "At 22:30:00, an administrator on n2 confirmed that n1 was down.");
+	has(text, "At 22:30:00, an administrator confirmed that n1 was down.");
 	assert_quorum(1, "quorate 98, unknown 100");
 	lacks(text, "kept quorum");
 	lacks(text, "was fenced");
