@@ -103,7 +103,8 @@ bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
 
 void race_order_update(struct qd_state *s, uint64_t now_ms)
 {
-	if (s->cs.members != qd_bit(s->params.node_id))
+	/* Corosync may already have a third member that this daemon does not know yet. */
+	if ((s->cs.members & s->params.nodes) != qd_bit(s->params.node_id))
 		s->outage.alone_since_ms = 0;
 	else if (!s->outage.alone_since_ms)
 		s->outage.alone_since_ms = now_ms;

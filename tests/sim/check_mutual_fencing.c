@@ -9,7 +9,8 @@ void sim_separation_track(const struct sim_world *w, struct sim_node *n)
 {
 	const uint64_t last_tick = w->now - 1000 * (uint64_t)n->d.params.timings.interval_ms;
 
-	if (!n->co.up || n->co.members != qd_bit(n->id) || !n->cs_thread.cs.connected)
+	if (!n->co.up || (n->co.members & n->d.engine.state.params.nodes) != qd_bit(n->id) ||
+	    !n->cs_thread.cs.connected)
 		n->alone_at = 0;
 	else if (!n->alone_at)
 		n->alone_at = n->co.ring_at > last_tick ? n->co.ring_at : w->now;

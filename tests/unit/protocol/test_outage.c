@@ -351,6 +351,8 @@ static void loses_the_disk_alone(uint32_t self_id)
 	ticks_without_disk(LONG);
 }
 
+CASE(rounds_begin_although_an_unknown_node_is_a_member, pair_outage, members_are(5),
+     alone_ms = m.in.now_ms, fences_in_round(1))
 CASE(rounds_begin_after_post_fail_delay, race, m.s.params.post_fail_ms = 4000, fences_in_round(1))
 CASE(node_that_loses_the_disk_later_leaves_its_peer_a_whole_round, pair, is_alone(),
      cycles(TOKEN / INTERVAL), fences_in_round(3))
