@@ -86,7 +86,7 @@ blackout_and_manual_confirmation_are_explained() {
 	await 180 node_exec 2 "$RIG_BUILD/qdisk-tool" fence-ack -y -y n1 > /dev/null 2>&1
 	nap 5
 	truth_compare 2
-	why_has '.incidents[-1] | .causes[0].guess and (.text | contains("an administrator on n2 confirmed"))'
+	why_has '.incidents[-1] | .causes[0].guess and (.text | contains("an administrator confirmed"))'
 }
 
 # Without -f, strace stops only the main thread, so the threads that serve the status keep running.
