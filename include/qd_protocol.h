@@ -345,7 +345,7 @@ bool qd_may_remove(const struct qd_state *state, uint32_t node_id);
 /** What the next daemon must know if it starts before this node has rebooted. */
 struct qd_memory {
 	uint64_t guard;	  /* see qd_guard_memory() */
-	uint64_t startup; /* what the corosync process has reached; see qd_state.outdated */
+	uint64_t startup; /* what the corosync process has reached; see qd_state.starting */
 };
 
 /** Return what the next daemon must know. Each of the two words is valid without the other. */

@@ -419,7 +419,7 @@ static size_t reply_outdated(const struct request *q)
 {
 	char names[512] = "";
 
-	qd_node_list_add(names, sizeof(names), &q->d->cs_config, q->d->engine.state.outdated.newer);
+	qd_node_list_add(names, sizeof(names), &q->d->cs_config, q->d->engine.state.starting.newer);
 	return reply(q, "outdated", names);
 }
 
@@ -466,8 +466,8 @@ static bool startup_fencing_is_ahead(const struct request *q)
 	if (q->d->pacemaker.survey.state == SURVEY_ABSENT ||
 	    q->d->engine.fencing.startup == QD_STARTUP_NOTHING_FENCES)
 		return false;
-	return s->outdated.awaited ||
-	       (s->params.startup_fence_delay_ms && !s->outdated.was_quorate);
+	return s->starting.awaited ||
+	       (s->params.startup_fence_delay_ms && !s->starting.was_quorate);
 }
 
 /* Return true if Pacemaker's controller must accept the confirmation first. The fencer's success does
@@ -523,7 +523,7 @@ static void confirmation_apply(const struct request *q)
 static size_t on_fence_ack(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	const bool discards = qd_has(s->outdated.newer, q->id);
+	const bool discards = qd_has(s->starting.newer, q->id);
 	char text[QD_NODE_NAME_LEN + 200];
 
 	if (confirmation_refusal(q))

@@ -122,16 +122,16 @@ static qd_mask unreadable_slots(const struct qd_state *state)
 }
 
 /* A daemon that is initializing has not seen yet which nodes run, unless it has no disk to watch. */
-static struct status_outdated outdated_of(const struct qd_state *state)
+static struct status_starting starting_of(const struct qd_state *state)
 {
 	const bool settled = state->role != QD_STATE_INIT || qd_runs_without_disk(state);
-	struct status_outdated o = { .awaited = state->outdated.awaited,
-				     .unlimited = state->outdated.unlimited,
-				     .newer = state->outdated.newer };
+	struct status_starting o = { .awaited = state->starting.awaited,
+				     .unlimited = state->starting.unlimited,
+				     .newer = state->starting.newer };
 
 	if (!settled)
-		return (struct status_outdated){ 0 };
-	for_each_node (id, o.newer & state->outdated.newest.members) {
+		return (struct status_starting){ 0 };
+	for_each_node (id, o.newer & state->starting.newest.members) {
 		const struct qd_peer *m = &state->peer[id - 1];
 
 		if (m->readable && m->block.writer_id == id && m->block.wall_s > o.last_wall_s) {
@@ -168,7 +168,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		.blockers = qd_outage_blockers(state),
 		.stopped = state->guard.outage.stopped,
 	};
-	s->outdated = outdated_of(state);
+	s->starting = starting_of(state);
 	snapshot_corosync(d);
 }
 

@@ -24,7 +24,7 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 	s->fenced.ms = in->now_ms;
 	fence_op_end(m, result);
 	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC)
-		s->outdated.confirmed |= qd_bit(id);
+		s->starting.confirmed |= qd_bit(id);
 	switch (result) {
 	case QD_FENCE_SUCCESS:
 		peer_record_off(s, id);

@@ -94,7 +94,7 @@ static bool peer_presumed_dead(const struct qd_state *s, uint32_t id, uint64_t n
 
 	/* A peer that this node has not met since its corosync started may only have lost its path to
 	 * the disk. It gets as long as for an ordinary vote. */
-	if (blocks && s->outdated.joined)
+	if (blocks && s->starting.joined)
 		return true;
 	return now_ms - m->last_heartbeat_ms >= qd_guard_expiry_wait_ms(&s->guard, &s->params, id);
 }
@@ -196,7 +196,7 @@ static bool must_race(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 		return false;
 
 	/* Like wait_for_all, this keeps two nodes from resetting each other after every boot. */
-	if (!s->outdated.joined)
+	if (!s->starting.joined)
 		return false;
 	return !is_stopped_on_purpose(s, id);
 }
@@ -243,7 +243,7 @@ struct fence_decision fence_decide(const struct qd_state *s, uint32_t id, uint64
 	struct fence_decision d = { .reason = QD_FENCE_REASON_NONE,
 				    .request = request_status(s, id) };
 
-	if (s->outdated.awaited || s->stop.wanted || !fence_is_open(s, id))
+	if (s->starting.awaited || s->stop.wanted || !fence_is_open(s, id))
 		return d;
 	if (fence_is_requested(m) && d.request == QD_FENCE_STATUS_ALLOWED) {
 		d.reason = QD_FENCE_REASON_REQUEST;

@@ -27,7 +27,7 @@ bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
 
 	if (id == s->params.node_id)
 		return false;
-	if (qd_has(qd_outage_blockers(s) | s->outdated.awaited, id) ||
+	if (qd_has(qd_outage_blockers(s) | s->starting.awaited, id) ||
 	    qd_needs_first_hand_news(s, id))
 		return true;
 	if (fencing_settles_it(s, id))

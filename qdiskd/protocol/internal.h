@@ -526,13 +526,13 @@ void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out
 /** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
 void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
-/* ---- qdiskd/protocol/outdated.c ---- */
+/* ---- qdiskd/protocol/startup_wait.c ---- */
 
 /** Find the newest record of a quorate membership in the slots of `in`, and choose this node's. */
 void last_quorate_update(struct qd_state *s, const struct qd_input *in);
 
-/** Recompute qd_state.outdated.awaited. Call this whenever the peers or corosync's state change. */
-void outdated_update(struct qd_state *s, const struct qd_input *in);
+/** Recompute qd_state.starting.awaited. Call this whenever the peers or corosync's state change. */
+void startup_wait_update(struct qd_state *s, const struct qd_input *in);
 
 /* ---- qdiskd/protocol/stale_view.c ---- */
 

@@ -80,7 +80,7 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 {
 	if (!qd_guard_outage_grant(&s->guard, &s->params))
 		return false;
-	if (s->stop.wanted || s->params.vote_disabled || s->outdated.awaited)
+	if (s->stop.wanted || s->params.vote_disabled || s->starting.awaited)
 		return false;
 
 	/* The guard would refuse the cast in the remaining cases. */

@@ -184,10 +184,10 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 			 (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s, in) |
-			 (s->outdated.was_quorate ? QD_EXT_WAS_QUORATE : 0u) | s->partition.results,
+			 (s->starting.was_quorate ? QD_EXT_WAS_QUORATE : 0u) | s->partition.results,
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
 		.notices = notices_to_publish(s),
-		.last_quorate = s->outdated.to_write,
+		.last_quorate = s->starting.to_write,
 		.watchdog_ms =
 			in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
 				? 1000 * qd_watchdog_timeout_s(&s->params)

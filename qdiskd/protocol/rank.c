@@ -195,7 +195,7 @@ static void start_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 	/* A running node must be able to vote, which requires a working corosync. */
 	if (!cs_usable(&s->cs) || !qd_has(s->cs.members, s->params.node_id))
 		return;
-	if (s->stop.wanted || s->self.heartbeat_lapsed || s->outdated.awaited)
+	if (s->stop.wanted || s->self.heartbeat_lapsed || s->starting.awaited)
 		return;
 	s->ranking.outranked = is_outranked(s, now_ms, /* lasting */ false);
 	if (s->ranking.outranked)
@@ -218,7 +218,7 @@ void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 		s->ranking.stepped_down_ms = s->ranking.logged_ms = 0;
 	if (!runs)
 		start_step(s, now_ms, out);
-	else if (s->outdated.awaited)
+	else if (s->starting.awaited)
 		running_end(s);
 	else if (is_outranked(s, now_ms, /* lasting */ true))
 		step_down(s, now_ms, out);

@@ -296,7 +296,7 @@ static void cycle(struct qd_state *s, const struct qd_input *in, struct qd_actio
 	guard_report_fencing(s);
 	maintenance_update(s, in->now_ms, out);
 	last_quorate_update(s, in);
-	outdated_update(s, in);
+	startup_wait_update(s, in);
 
 	/* Only ticks advance the counters, so that immediate cycles cannot shorten a timeout. */
 	if (in->tick) {
@@ -449,7 +449,7 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 		maintenance_order(s, in, out);
 		break;
 	case QD_INPUT_ACCEPT_OUTDATED:
-		s->outdated.data_accepted = true;
+		s->starting.data_accepted = true;
 		break;
 	case QD_INPUT_COROSYNC:
 		/* If corosync's quorum has dropped, the guard keeps using the larger one until the
@@ -466,7 +466,7 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 		return;
 	if (elect_read_due(s, in->now_ms))
 		out->want_immediate_cycle = true;
-	outdated_update(s, in);
+	startup_wait_update(s, in);
 	outage_step(s, out);
 	race_order_update(s, in->now_ms);
 	outage_fence_step(s, in, out);

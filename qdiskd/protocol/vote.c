@@ -117,7 +117,7 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_STOPPING;
 	else if (s->params.vote_disabled)
 		*reason = QD_REASON_VOTE_DISABLED;
-	else if (s->outdated.awaited && s->role != QD_STATE_INIT)
+	else if (s->starting.awaited && s->role != QD_STATE_INIT)
 		*reason = QD_REASON_STARTUP_WAIT;
 	else if (s->ranking.outranked)
 		*reason = QD_REASON_OUTRANKED;

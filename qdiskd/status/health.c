@@ -643,7 +643,7 @@ static qd_mask writing(const struct status_snapshot *s)
  * differ, so a last heartbeat can appear to lie in the future. */
 static void add_last_run(char *text, size_t size, const struct status_snapshot *s)
 {
-	const struct status_outdated *o = &s->outdated;
+	const struct status_starting *o = &s->starting;
 	char name[STATUS_NAME_LEN];
 
 	if (!o->last_node) {
@@ -665,10 +665,10 @@ static void add_last_run(char *text, size_t size, const struct status_snapshot *
 
 static void add_wait_for_data(char *text, size_t size, const struct status_snapshot *s)
 {
-	const qd_mask others = s->outdated.awaited & ~s->outdated.newer;
+	const qd_mask others = s->starting.awaited & ~s->starting.newer;
 
 	qd_text_add(text, size, "this node's data may be outdated, so it waits for ");
-	add_list(text, size, s, s->outdated.newer, s->outdated.last_node ? " or " : " and ");
+	add_list(text, size, s, s->starting.newer, s->starting.last_node ? " or " : " and ");
 	qd_text_add(text, size, "; ");
 	add_last_run(text, size, s);
 	if (others) {
@@ -680,9 +680,9 @@ static void add_wait_for_data(char *text, size_t size, const struct status_snaps
 static void add_wait_for_arrival(char *text, size_t size, const struct status_snapshot *s)
 {
 	qd_text_add(text, size, "this node is starting and waits for ");
-	add_nodes(text, size, s, s->outdated.awaited);
+	add_nodes(text, size, s, s->starting.awaited);
 	qd_text_add(text, size, ", which could otherwise be fenced; the wait %s",
-		    s->outdated.unlimited ? "has no time limit" : "ends after startup_fence_delay");
+		    s->starting.unlimited ? "has no time limit" : "ends after startup_fence_delay");
 }
 
 static void find_startup_wait(struct problem_search *f)
@@ -690,17 +690,17 @@ static void find_startup_wait(struct problem_search *f)
 	const struct status_snapshot *s = f->s;
 	char text[PROBLEM_LEN] = "", remedy[PROBLEM_LEN] = "";
 
-	if (!s->outdated.awaited || !s->corosync.connected)
+	if (!s->starting.awaited || !s->corosync.connected)
 		return;
-	if (s->outdated.newer)
+	if (s->starting.newer)
 		add_wait_for_data(text, sizeof(text), s);
 	else
 		add_wait_for_arrival(text, sizeof(text), s);
 	qd_text_add(remedy, sizeof(remedy),
 		    "start the missing node; to start without it%s, verify that it is off or runs "
 		    "neither cluster software nor services, and run 'qdisk-tool fence-ack --all'",
-		    s->outdated.newer ? " and lose its newer data" : "");
-	add_problem(f, CRITICAL, s->outdated.awaited & writing(s) ? votes_remedy(f).text : remedy,
+		    s->starting.newer ? " and lose its newer data" : "");
+	add_problem(f, CRITICAL, s->starting.awaited & writing(s) ? votes_remedy(f).text : remedy,
 		    "%s", text);
 }
 
@@ -1069,7 +1069,7 @@ static void find_vote(struct problem_search *f)
 	const struct status_snapshot *s = f->s;
 	bool masters_alone = s->master_wins && s->master && s->master != s->node_id;
 
-	if (!s->corosync.connected || s->outdated.awaited)
+	if (!s->corosync.connected || s->starting.awaited)
 		return;
 
 	/* A failing disk explains a missing vote, except in outage mode, which does not need the

@@ -176,7 +176,7 @@ struct status_snapshot {
 		 * stopped; otherwise 0. */
 		qd_mask stopped;
 	} outage;
-	struct status_outdated {
+	struct status_starting {
 		qd_mask awaited; /* the absent nodes for which this starting partition waits */
 		bool unlimited;	 /* startup_fence_delay does not end the wait */
 		qd_mask newer;	 /* the awaited nodes that may have newer data */
@@ -184,7 +184,7 @@ struct status_snapshot {
 		 * heartbeat in seconds since 1970. Both are 0 if the disk does not show it. */
 		uint32_t last_node;
 		uint64_t last_wall_s;
-	} outdated;
+	} starting;
 	bool master_wins;  /* only the master casts the vote */
 	bool mark_voting;  /* this node's voting mark is set */
 	qd_mask mark_view; /* the view that the voting mark records */

@@ -79,7 +79,7 @@ static void check_wait(struct sim_world *w, const struct sim_node *n)
 	if (s->vote.reason != QD_REASON_STARTUP_WAIT)
 		return;
 	w->stats.outdated_cycles++;
-	if (!s->outdated.newer)
+	if (!s->starting.newer)
 		return;
 	if (!s->params.wait_for_last)
 		sim_fail(w, "last-node-starts", n->id, "waits although wait_for_last is off");

@@ -64,7 +64,7 @@ bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id)
 
 void sim_confirmations_tick(struct sim_world *w, struct sim_node *n)
 {
-	for_each_node (id, w->setup.confirmations ? n->d.engine.state.outdated.awaited : 0) {
+	for_each_node (id, w->setup.confirmations ? n->d.engine.state.starting.awaited : 0) {
 		if (!sim_by_id(w, id)->on && sim_rng_chance(&w->rng, 200))
 			(void)sim_confirm(w, n, id); /* the administrator tries again later */
 	}

@@ -62,7 +62,7 @@ static void waits_for(struct sim_world *w, const struct sim_node *n, qd_mask awa
 	sim_stage_wait(w, START_MS);
 	EXPECT(!n->co.reported_quorate && n->d.engine.state.role == QD_STATE_NONE,
 	       "the node does not wait");
-	EXPECT(n->d.engine.state.outdated.awaited == awaited, "the node waits for the wrong nodes");
+	EXPECT(n->d.engine.state.starting.awaited == awaited, "the node waits for the wrong nodes");
 	EXPECT(w->stats.fences == fences, "a node is fenced");
 }
 

@@ -114,7 +114,7 @@ void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds)
 
 void qd_engine_accept_outdated(struct qd_engine *engine)
 {
-	engine->state.outdated.data_accepted = true;
+	engine->state.starting.data_accepted = true;
 }
 
 void fence_dispatch(struct fence *f, uint64_t now_ms)
@@ -309,16 +309,16 @@ TEST(confirmation_discards_newer_data_only_if_it_says_so, setup)
 {
 	n2->block.incarnation = 0;
 	d.engine.state.cs.members = qd_bit(1);
-	d.engine.state.outdated.newer = qd_bit(2);
+	d.engine.state.starting.newer = qd_bit(2);
 	replies("fence-ack 2", "outdated n2");
-	assert_false(d.engine.state.outdated.data_accepted);
+	assert_false(d.engine.state.starting.data_accepted);
 	replies("fence-ack 2 discard", "ok n2 2");
-	assert_true(d.engine.state.outdated.data_accepted);
+	assert_true(d.engine.state.starting.data_accepted);
 }
 
 CASE(confirmation_does_not_discard_the_data_of_a_running_node, setup,
-     d.engine.state.outdated.newer = qd_bit(2), replies("fence-ack 2 discard", "refused "),
-     assert_false(d.engine.state.outdated.data_accepted))
+     d.engine.state.starting.newer = qd_bit(2), replies("fence-ack 2 discard", "refused "),
+     assert_false(d.engine.state.starting.data_accepted))
 
 /* ---- Who runs the fence methods ---- */
 
@@ -565,7 +565,7 @@ static void survey_shows(qd_mask online, qd_mask unclean)
 static void n2_is_awaited(void)
 {
 	n2_has_left();
-	d.engine.state.outdated.awaited = qd_bit(2);
+	d.engine.state.starting.awaited = qd_bit(2);
 	survey_shows(N1, qd_bit(2));
 }
 
@@ -582,8 +582,8 @@ CASE(fence_ack_at_startup_goes_to_pacemaker_first, n2_is_awaited,
      replies("fence-ack n2", "pacemaker n2 2"), is(credited, 0), survey_shows(N1, 0),
      replies("fence-ack n2", "ok n2 2"), is(credited, FAILED_ONE))
 CASE(fence_ack_after_the_delay_goes_to_pacemaker_first_until_quorum, n2_is_awaited,
-     d.engine.state.outdated.awaited = 0, d.engine.state.params.startup_fence_delay_ms = 1000,
-     replies("fence-ack n2", "pacemaker "), d.engine.state.outdated.was_quorate = true,
+     d.engine.state.starting.awaited = 0, d.engine.state.params.startup_fence_delay_ms = 1000,
+     replies("fence-ack n2", "pacemaker "), d.engine.state.starting.was_quorate = true,
      replies("fence-ack n2", "ok "))
 CASE(fence_ack_distrusts_the_survey_of_a_pacemaker_that_has_stopped, n2_is_awaited,
      reported(LISTENER_PENDING), survey_shows(N1, 0), listener_ends(),
@@ -592,8 +592,8 @@ CASE(pacemakers_confirmation_at_startup_waits_for_the_controller, n2_is_awaited,
      reported(LISTENER_CONFIRMED), survey_shows(N1, qd_bit(2)), is(credited, 0),
      survey_shows(N1, 0), is(credited, FAILED_ONE))
 CASE(pacemakers_confirmation_discards_no_data, n2_is_awaited,
-     d.engine.state.outdated.newer = qd_bit(2), reported(LISTENER_CONFIRMED), survey_shows(N1, 0),
-     is(credited, FAILED_ONE), assert_false(d.engine.state.outdated.data_accepted))
+     d.engine.state.starting.newer = qd_bit(2), reported(LISTENER_CONFIRMED), survey_shows(N1, 0),
+     is(credited, FAILED_ONE), assert_false(d.engine.state.starting.data_accepted))
 
 /* ---- First-hand results ---- */
 

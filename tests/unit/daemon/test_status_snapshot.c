@@ -118,16 +118,16 @@ TEST(pending_restart_is_told_from_one_that_the_administrator_must_make, setup)
 
 TEST(node_with_newer_data_is_named_once_the_daemon_has_initialized, setup)
 {
-	state->outdated.awaited = state->outdated.newer = state->outdated.newest.members = 6;
+	state->starting.awaited = state->starting.newer = state->starting.newest.members = 6;
 	n2->block.wall_s = 900;
 	state->peer[2] = *n2;
 	state->peer[2].block.writer_id = 3;
 	state->peer[2].block.wall_s = 800;
 	take();
-	is(s->outdated.awaited, 6), is(s->outdated.last_node, 2), is(s->outdated.last_wall_s, 900);
+	is(s->starting.awaited, 6), is(s->starting.last_node, 2), is(s->starting.last_wall_s, 900);
 	state->role = QD_STATE_INIT;
 	take();
-	is(s->outdated.awaited, 0);
+	is(s->starting.awaited, 0);
 }
 
 /* ---- Peers ---- */

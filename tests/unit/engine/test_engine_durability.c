@@ -120,9 +120,9 @@ TEST(next_daemon_remembers_that_the_peer_has_joined, pair)
 	static _Atomic uint64_t guard, startup;
 
 	qd_engine_set_memory(&engine, &guard, &startup);
-	assert_false(engine.state.outdated.joined);
+	assert_false(engine.state.starting.joined);
 	cycle();
 	pair();
 	qd_engine_set_memory(&engine, &guard, &startup);
-	assert_true(engine.state.outdated.joined);
+	assert_true(engine.state.starting.joined);
 }

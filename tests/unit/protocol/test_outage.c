@@ -471,8 +471,8 @@ static void outdated_in_race(void)
 {
 	race();
 	m.s.params.wait_for_last = true;
-	m.s.outdated.was_quorate = m.in.cs.quorate = false;
-	m.s.outdated.newest = (struct qd_last_quorate){ .generation = 9, .members = others() };
+	m.s.starting.was_quorate = m.in.cs.quorate = false;
+	m.s.starting.newest = (struct qd_last_quorate){ .generation = 9, .members = others() };
 	reset_record();
 }
 
@@ -523,7 +523,7 @@ static void has_missed_the_shutdown(void)
 {
 	boots_alone();
 	m.s.params.startup_fence_delay_ms = INTERVAL;
-	m.s.outdated.was_quorate = m.s.outdated.joined = true;
+	m.s.starting.was_quorate = m.s.starting.joined = true;
 	m.in.cs.daemons = 1;
 	peer(2)->state = QD_STATE_NONE;
 	peer(2)->ext.flags |= QD_EXT_LEAVING;

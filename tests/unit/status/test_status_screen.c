@@ -160,8 +160,8 @@ static void waits_for_node_2(int64_t ago_s)
 	snapshot.corosync.quorate = false;
 	snapshot.corosync.members = snapshot.visible = qd_bit(1);
 	snapshot.wall_s = 1700000000;
-	snapshot.outdated =
-		(struct status_outdated){ .newer = qd_bit(2),
+	snapshot.starting =
+		(struct status_starting){ .newer = qd_bit(2),
 					  .awaited = qd_bit(2),
 					  .last_node = 2,
 					  .last_wall_s = (uint64_t)(1700000000 - ago_s) };
@@ -179,19 +179,19 @@ CASE(status_offers_no_override_while_the_newer_node_itself_waits, setup, waits_f
      snapshot.node[1].waiting = true, assert_shows("waits for n2; n2 is running"),
      assert_does_not_show("fence-ack"))
 CASE(status_says_so_if_the_disk_does_not_show_the_last_node, setup, waits_for_node_2(0),
-     snapshot.outdated.last_node = 0, assert_shows("does not show which node ran last"))
+     snapshot.starting.last_node = 0, assert_shows("does not show which node ran last"))
 
 static void spares_n2(void)
 {
 	setup();
 	waits_for_node_2(0);
-	snapshot.outdated = (struct status_outdated){ .awaited = qd_bit(2) };
+	snapshot.starting = (struct status_starting){ .awaited = qd_bit(2) };
 }
 
 CASE(starting_node_names_the_awaited_node_and_the_command, spares_n2,
      assert_shows("is starting and waits for n2"), assert_shows("ends after startup_fence_delay"),
      assert_shows("fence-ack --all"))
-CASE(wait_without_a_limit_names_no_timeout, spares_n2, snapshot.outdated.unlimited = true,
+CASE(wait_without_a_limit_names_no_timeout, spares_n2, snapshot.starting.unlimited = true,
      assert_shows("has no time limit"))
 
 /* Node 3 was the last node to fail, but it has since been removed from the cluster. */

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the record of the last quorate membership, and the wait of a starting partition
- * (qdiskd/protocol/outdated.c). See qdisk-protocol(7), "Startup wait". */
+ * (qdiskd/protocol/startup_wait.c). See qdisk-protocol(7), "Startup wait". */
 #include "protocol_scene.h"
 
 enum { N1 = 1, N2 = 2, N3 = 4 };
 enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any start */
 
-#define awaited() (m.s.outdated.awaited)
+#define awaited() (m.s.starting.awaited)
 
 static void records(uint32_t id, uint64_t generation, qd_mask members)
 {
@@ -97,7 +97,7 @@ TEST(next_daemon_remembers_that_the_node_was_quorate, follower)
 	outdated();
 	qd_recall(&m.s, memory);
 	assert_runs();
-	assert_true(m.s.outdated.joined);
+	assert_true(m.s.starting.joined);
 }
 
 TEST(next_daemon_does_not_credit_another_corosync_with_quorum, follower)
@@ -109,7 +109,7 @@ TEST(next_daemon_does_not_credit_another_corosync_with_quorum, follower)
 	m.in.cs.instance++;
 	cycle();
 	is(awaited(), N1);
-	assert_false(m.s.outdated.joined);
+	assert_false(m.s.starting.joined);
 }
 
 /* ---- Nodes that would be fenced ---- */
@@ -131,7 +131,7 @@ static void assert_waits_for_good(qd_mask nodes)
 {
 	cycles(2 * DELAY);
 	is(awaited(), nodes);
-	assert_true(m.s.outdated.unlimited);
+	assert_true(m.s.starting.unlimited);
 	is(m.votes[1] + m.fences, 0);
 }
 
@@ -159,7 +159,7 @@ TEST(starting_minority_waits_for_startup_fence_delay, starting)
 {
 	cycles(DELAY - LONG - 1);
 	is(awaited(), N1 | N3);
-	assert_false(m.s.outdated.unlimited);
+	assert_false(m.s.starting.unlimited);
 	is(m.s.vote.reason, QD_REASON_STARTUP_WAIT);
 	is(m.votes[1] + m.fences + m.evictions + m.logged[QD_LOGMSG_BID], 0);
 	cycles(2);
@@ -199,13 +199,13 @@ CASE(forgotten_confirmation_begins_no_second_wait, starting, is_confirmed(1), is
 CASE(confirmation_ends_with_corosync, starting, is_confirmed(1), corosync_restarts_alone(), cycle(),
      is(awaited(), N1 | N3))
 CASE(acceptance_of_the_data_ends_with_corosync, outdated, event(QD_INPUT_ACCEPT_OUTDATED, 50),
-     corosync_restarts_alone(), cycle(), is(m.s.outdated.newer, N1))
+     corosync_restarts_alone(), cycle(), is(m.s.starting.newer, N1))
 CASE(member_that_has_left_for_a_newer_membership_makes_no_majority, starting,
      peers_are(N1, QD_STATE_RUN), inquorate_with(N1 | N2), peer_ring(1, 99, N1), cycles(3),
      is(awaited(), N1 | N3))
 CASE(peer_whose_slot_was_never_read_is_awaited_for_good, booted,
      m.s.params.startup_fence_delay_ms = INTERVAL, tick(), read_fails(QD_IO_ERROR),
-     assert_true(m.s.outdated.unlimited))
+     assert_true(m.s.starting.unlimited))
 CASE(failed_fencing_is_no_confirmation, starting,
      fencing_ends(1, peer(1)->incarnation, QD_FENCE_FAILED), is(awaited(), N1 | N3))
 CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTDATED, 50),

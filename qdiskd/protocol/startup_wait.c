@@ -62,7 +62,7 @@ static qd_mask members_to_record(const struct qd_state *s, qd_mask recorded)
  * the generations of the others, and its outdated record would win when it can write again. */
 void last_quorate_update(struct qd_state *s, const struct qd_input *in)
 {
-	struct qd_last_quorate *newest = &s->outdated.newest;
+	struct qd_last_quorate *newest = &s->starting.newest;
 	qd_mask members;
 
 	if (s->own.completed)
@@ -74,7 +74,7 @@ void last_quorate_update(struct qd_state *s, const struct qd_input *in)
 			record_merge(newest, slot->block.ext.last_quorate);
 	}
 	members = members_to_record(s, newest->members);
-	s->outdated.to_write = (struct qd_last_quorate){
+	s->starting.to_write = (struct qd_last_quorate){
 		.generation = newest->generation + (members != newest->members),
 		.members = members,
 	};
@@ -86,7 +86,7 @@ void last_quorate_update(struct qd_state *s, const struct qd_input *in)
  * another membership may be from before that start. */
 static bool partition_was_quorate(const struct qd_state *s)
 {
-	if (s->outdated.was_quorate)
+	if (s->starting.was_quorate)
 		return true;
 	for_each_node (id, s->cs.members & peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
@@ -102,14 +102,14 @@ static bool partition_was_quorate(const struct qd_state *s)
 static qd_mask newer_nodes(const struct qd_state *s)
 {
 	const qd_mask present = present_members(s), absent = peers(s) & ~present;
-	const qd_mask recorded = s->outdated.newest.members & s->params.nodes;
+	const qd_mask recorded = s->starting.newest.members & s->params.nodes;
 	qd_mask nodes = recorded & present ? 0 : recorded & absent;
 
-	if (!s->params.wait_for_last || s->outdated.data_accepted)
+	if (!s->params.wait_for_last || s->starting.data_accepted)
 		return 0;
 
 	/* The records conflict, or their nodes have been removed, so any node may be the newest. */
-	if (s->outdated.newest.generation && !recorded)
+	if (s->starting.newest.generation && !recorded)
 		return absent;
 
 	/* A slot that cannot be read may hold a newer record. */
@@ -143,7 +143,7 @@ static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_in
  * Afterward, this node may have fenced them itself, which must not begin another wait. */
 static qd_mask confirmed_nodes(const struct qd_state *s, const struct qd_input *in)
 {
-	return s->outdated.confirmed & ~(s->outdated.awaited ? in->fencing.forgotten : 0);
+	return s->starting.confirmed & ~(s->starting.awaited ? in->fencing.forgotten : 0);
 }
 
 /* Find the absent nodes that must not be fenced yet. A majority spares none, because it would start
@@ -157,11 +157,11 @@ static void spared_update(struct qd_state *s, const struct qd_input *in)
 		return;
 	if (qd_is_majority(present, s->params.nodes))
 		return;
-	s->outdated.spared = spared_without_limit(s, in, absent);
-	s->outdated.unlimited = s->outdated.spared != 0;
+	s->starting.spared = spared_without_limit(s, in, absent);
+	s->starting.unlimited = s->starting.spared != 0;
 	for_each_node (id, absent) {
 		if (in->now_ms - peer_of(s, id)->absent_since_ms < s->params.startup_fence_delay_ms)
-			s->outdated.spared |= qd_bit(id);
+			s->starting.spared |= qd_bit(id);
 	}
 }
 
@@ -170,13 +170,13 @@ static void corosync_track(struct qd_state *s)
 {
 	const struct qd_corosync *cs = &s->cs;
 
-	if (cs->connected ? cs->instance != s->outdated.instance : cs->process_exited) {
-		s->outdated.instance = cs->instance;
-		s->outdated.was_quorate = s->outdated.joined = s->outdated.data_accepted = false;
-		s->outdated.tracked = 0;
+	if (cs->connected ? cs->instance != s->starting.instance : cs->process_exited) {
+		s->starting.instance = cs->instance;
+		s->starting.was_quorate = s->starting.joined = s->starting.data_accepted = false;
+		s->starting.tracked = 0;
 	}
-	s->outdated.was_quorate |= cs->connected && cs->quorate;
-	s->outdated.joined |= (peers(s) & ~cs->members) == 0;
+	s->starting.was_quorate |= cs->connected && cs->quorate;
+	s->starting.joined |= (peers(s) & ~cs->members) == 0;
 }
 
 /* Begin the wait for a peer anew whenever it shows itself, as a member or with a new incarnation. */
@@ -185,27 +185,27 @@ static void absences_track(struct qd_state *s, uint64_t now_ms)
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		if (qd_has(s->outdated.tracked, id) &&
+		if (qd_has(s->starting.tracked, id) &&
 		    m->absent_incarnation == m->block.incarnation)
 			continue;
 		m->absent_since_ms = now_ms;
 		m->absent_incarnation = m->block.incarnation;
-		s->outdated.confirmed &= ~qd_bit(id);
+		s->starting.confirmed &= ~qd_bit(id);
 	}
-	s->outdated.tracked = s->cs.members ? peers(s) & ~s->cs.members : 0;
+	s->starting.tracked = s->cs.members ? peers(s) & ~s->cs.members : 0;
 }
 
-void outdated_update(struct qd_state *s, const struct qd_input *in)
+void startup_wait_update(struct qd_state *s, const struct qd_input *in)
 {
 	corosync_track(s);
 	absences_track(s, in->now_ms);
-	s->outdated.newer = s->outdated.spared = 0;
-	s->outdated.unlimited = false;
+	s->starting.newer = s->starting.spared = 0;
+	s->starting.unlimited = false;
 	if (s->cs.members && !partition_was_quorate(s)) {
-		s->outdated.newer = newer_nodes(s);
+		s->starting.newer = newer_nodes(s);
 		spared_update(s, in);
 	}
-	s->outdated.awaited = s->outdated.newer | s->outdated.spared;
+	s->starting.awaited = s->starting.newer | s->starting.spared;
 }
 
 /* ---- What outlives the daemon ---- */
@@ -218,16 +218,16 @@ struct qd_memory qd_memory(const struct qd_state *s)
 {
 	return (struct qd_memory){
 		.guard = qd_guard_memory(&s->guard, &s->params),
-		.startup = s->outdated.instance |
-			   (s->outdated.was_quorate ? MEMORY_WAS_QUORATE : 0) |
-			   (s->outdated.joined ? MEMORY_JOINED : 0),
+		.startup = s->starting.instance |
+			   (s->starting.was_quorate ? MEMORY_WAS_QUORATE : 0) |
+			   (s->starting.joined ? MEMORY_JOINED : 0),
 	};
 }
 
 void qd_recall(struct qd_state *s, struct qd_memory memory)
 {
-	s->outdated.instance = (uint32_t)memory.startup;
-	s->outdated.was_quorate = (memory.startup & MEMORY_WAS_QUORATE) != 0;
-	s->outdated.joined = (memory.startup & MEMORY_JOINED) != 0;
+	s->starting.instance = (uint32_t)memory.startup;
+	s->starting.was_quorate = (memory.startup & MEMORY_WAS_QUORATE) != 0;
+	s->starting.joined = (memory.startup & MEMORY_JOINED) != 0;
 	qd_guard_recall(&s->guard, &s->params, memory.guard);
 }
