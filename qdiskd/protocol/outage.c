@@ -152,11 +152,12 @@ static void mode_update(struct qd_state *s, struct qd_actions *out)
 			   s->params.node_id, 0, 0);
 }
 
-/* A starting node has not had the time to be released, so its wait is not worth a message. */
+/* A starting node has not had the time to be released, so its wait is not worth a message. The
+ * startup wait has a message of its own. */
 static void blockers_log(struct qd_state *s, struct qd_actions *out)
 {
 	const bool starting = s->role == QD_STATE_INIT && !disk_is_lost(s);
-	const qd_mask blockers = starting ? 0 : qd_outage_blockers(s);
+	const qd_mask blockers = starting || s->starting.awaited ? 0 : qd_outage_blockers(s);
 
 	for_each_node (id, blockers & ~s->outage.logged)
 		logmsg_add(out, QD_LOGMSG_OUTAGE_WAITS, id, 0, 0);
