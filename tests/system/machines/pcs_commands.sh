@@ -72,6 +72,15 @@ node_stops_and_starts() {
 		typed "$1" 'pcs cluster start --wait=120' && await is_healthy 3 1 2 && [ "$(quorum_losses $other)" = "$losses" ]
 }
 
+# n1 has fenced no node if its fence agent has written no log.
+first_node_waits_until_pcs_confirms_its_peer() {
+	typed 2 'pcs cluster stop' && await daemon_is_stopped 2 && typed 1 'pcs cluster stop --force' &&
+		typed 1 'pcs cluster start --wait=120' && await waits_for_its_peer 1 &&
+		typed 1 'pcs stonith confirm n2 --force' && await has_address 1 &&
+		typed 2 'pcs cluster start --wait=120' && await is_healthy 3 1 2 && machine 1 test ! -e /root/power.log
+}
+waits_for_its_peer() { [ "$(machine "$1" qdisk-tool status --get vote.reason)" = startup-wait ]; }
+
 node_is_added() {
 	local losses
 	losses=$(quorum_losses 1; quorum_losses 2)
@@ -113,6 +122,7 @@ step service_is_created service_is_created
 step pcs_authenticates_the_nodes typed 1 'pcs host auth n1 n2 -u hacluster -p secret'
 step pcs_stops_and_starts_the_follower node_stops_and_starts 2
 step pcs_stops_and_starts_the_master node_stops_and_starts 1
+step first_node_waits_until_pcs_confirms_its_peer first_node_waits_until_pcs_confirms_its_peer
 step pcs_adds_a_node node_is_added
 step pcs_removes_a_node node_is_removed
 step pcs_destroys_the_cluster cluster_is_destroyed
