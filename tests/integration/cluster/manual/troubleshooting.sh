@@ -43,7 +43,7 @@ one_node_is_back_after_a_power_failure() {
 	node_power_cut 2
 	since=$(rig_now)
 	cluster_join 1
-	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) log_contains 1 "fence node n2 failed"
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) log_contains 1 "is starting and waits for n2"
 	follow "Only one node is back after a power failure"
 	quorate 1
 	diag "quorate $(ms_between "$since" "$(rig_now)") ms after it began to boot"
