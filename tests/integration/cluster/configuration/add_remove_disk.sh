@@ -312,6 +312,21 @@ repeated_add_raises_fence_delay() {
 	rm "$RIG_ST/cib.xml"
 }
 
+cluster_conf_has() {	# ATTRIBUTE
+	echo "<cluster><quorumd $1/></cluster>" | node_exec 1 sh -c 'cat > /etc/cluster/cluster.conf'
+}
+add_removes_no_delay_that_the_fence_delay_of_cluster_conf_does_not_cover() {
+	primitive power stonith:fence_ipmilan pcmk_delay_max=20 | cib_write
+	cluster_conf_has ''
+	fails add-disk --yes
+	output_has 'set fence_delay="20"'
+	grep -q 'name="pcmk_delay_max"' "$RIG_ST/cib.xml"
+	cluster_conf_has 'fence_delay="20"'
+	succeeds add-disk --yes
+	refute grep 'name="pcmk_delay_max"' "$RIG_ST/cib.xml"
+	rm "$RIG_ST/cib.xml" "$RIG_ST/n1/cluster.conf"
+}
+
 delays_are_kept() {	# REASON
 	cib_summary > "$RIG_ST/cib.before"
 	succeeds add-disk --yes
@@ -674,6 +689,7 @@ scenario add_enables_outage_mode_only_if_every_node_has_power_fencing
 scenario add_keeps_the_longest_delay_as_fence_delay
 scenario add_follows_a_remove
 scenario repeated_add_raises_fence_delay
+scenario add_removes_no_delay_that_the_fence_delay_of_cluster_conf_does_not_cover
 scenario add_freezes_only_with_pure_power_fencing_and_remove_undoes_it
 scenario set_is_distributed_by_crmsh_and_pcs
 scenario set_fails_if_a_node_does_not_get_the_file
