@@ -138,6 +138,7 @@ bool fencing_confirmation_waits(struct daemon *d, uint32_t node_id)
 void fencing_confirmed(struct daemon *d, uint32_t node_id)
 {
 	d->fencing.confirmed_ms[node_id - 1] = daemon_now_ms();
+	d->pacemaker.confirmed |= qd_bit(node_id);
 	returns_cover(&d->fencing.returns, node_id, d->engine.state.cs.membership_count);
 }
 

@@ -214,16 +214,6 @@ static enum qd_startup_fencing startup_fencing_of(const struct daemon *d)
 	return survey->no_startup_fencing ? QD_STARTUP_FORBIDS_FENCING : QD_STARTUP_FENCES;
 }
 
-/* Return the confirmed nodes that Pacemaker would fence. */
-static qd_mask forgotten_confirmations(const struct daemon *d)
-{
-	qd_mask nodes = 0;
-
-	for_each_node (id, d->pacemaker.survey.cluster.nodes.unclean)
-		nodes |= d->fencing.confirmed_ms[id - 1] ? qd_bit(id) : 0;
-	return nodes;
-}
-
 /* The state of Pacemaker limits fencing only if this node has no means of its own. */
 static enum qd_fencer fencer_of(const struct daemon *d)
 {
@@ -268,6 +258,7 @@ void pacemaker_watch_tick(struct daemon *d)
 {
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t now_ms = daemon_now_ms();
+	const qd_mask forgotten = w->confirmed & w->survey.cluster.nodes.unclean;
 
 	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT) {
 		change_record(w, now_ms);
@@ -280,7 +271,7 @@ void pacemaker_watch_tick(struct daemon *d)
 						  .pacemaker = fencing_of(&w->survey),
 						  .fencer = fencer_of(d),
 						  .startup = startup_fencing_of(d),
-						  .forgotten = forgotten_confirmations(d),
+						  .forgotten = forgotten,
 						  .may_leave_running = w->survey.may_leave_running,
 						  .freezes = w->survey.cluster.freezes,
 						  .guests = w->survey.guests,

@@ -575,7 +575,8 @@ CASE(fence_ack_at_startup_is_refused_while_this_node_is_pending, n2_is_awaited,
      d.pacemaker.survey.cluster.nodes.pending = N1,
      replies("fence-ack n2", "refused Pacemaker cannot"))
 CASE(fence_ack_needs_no_pacemaker_that_would_not_fence, n2_is_awaited, survey_shows(0, 0),
-     d.engine.fencing.startup = QD_STARTUP_NOTHING_FENCES, replies("fence-ack n2", "ok "))
+     d.engine.fencing.startup = QD_STARTUP_NOTHING_FENCES, replies("fence-ack n2", "ok "),
+     is(d.pacemaker.confirmed, qd_bit(2)))
 CASE(confirmation_that_waits_for_the_controller_prevents_a_reset, n2_is_awaited,
      reported(LISTENER_CONFIRMED), is(credited, 0), fencing_uses(FENCE_NEWS_CONFIRMED))
 CASE(fence_ack_at_startup_goes_to_pacemaker_first, n2_is_awaited,

@@ -105,7 +105,7 @@ TEST(fence_methods_cause_the_startup_wait_without_pacemaker, setup)
 }
 
 CASE(confirmation_is_forgotten_if_pacemaker_shows_the_node_as_unclean, setup,
-     d.fencing.confirmed_ms[1] = d.fencing.confirmed_ms[2] = clock_ms,
+     d.pacemaker.confirmed = qd_bit(2) | qd_bit(3),
      pacemaker.cluster.nodes.unclean = qd_bit(2) | qd_bit(4), (void)pass(60),
      is(d.engine.fencing.forgotten, qd_bit(2)))
 
