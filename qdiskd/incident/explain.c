@@ -518,7 +518,7 @@ static bool fencing_was_suspended(const struct incident *i)
 	qd_mask witnesses = 0;
 
 	for (uint32_t at = 0; at <= i->last; at++) {
-		if (event_is(&events[at], "fencing-suspended ") && at < i->first)
+		if (at < i->first && event_is(&events[at], "fencing-suspended "))
 			witnesses |= qd_bit(events[at].data.writer);
 		else if (event_is(&events[at], "fencing-resumed "))
 			witnesses = 0;
