@@ -528,11 +528,10 @@ static void has_missed_the_shutdown(void)
 	peer(2)->state = QD_STATE_NONE;
 	peer(2)->ext.flags |= QD_EXT_LEAVING;
 	cycles(2 * LONG);
-	is(m.fences, 0);
 }
 
 CASE(restarted_daemon_fences_a_stopped_peer_only_if_pacemaker_would, has_missed_the_shutdown,
-     m.in.probe.progress.unfenced = 2, cycles(LONG), is(m.fenced, 2))
+     is(m.fences, 0), m.in.probe.progress.unfenced = 2, cycles(LONG), is(m.fenced, 2))
 CASE(restarted_daemon_races_a_stopped_peer_only_if_it_has_run_since, has_missed_the_shutdown,
      disk_fails_for_all(), is(probes(), 0), m.in.cs.daemons = 3, ticks_without_disk(1),
      is(probes(), 1))
