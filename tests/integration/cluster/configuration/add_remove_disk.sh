@@ -320,10 +320,10 @@ add_removes_no_delay_that_the_fence_delay_of_cluster_conf_does_not_cover() {
 	cluster_conf_has ''
 	fails add-disk --yes
 	output_has 'set fence_delay="20"'
-	grep -q 'name="pcmk_delay_max"' "$RIG_ST/cib.xml"
+	[ "$(cib_find "//nvpair[@name='pcmk_delay_max']/@value")" = 20 ]
 	cluster_conf_has 'fence_delay="20"'
 	succeeds add-disk --yes
-	refute grep 'name="pcmk_delay_max"' "$RIG_ST/cib.xml"
+	[ -z "$(cib_find "//nvpair[@name='pcmk_delay_max']/@value")" ]
 	rm "$RIG_ST/cib.xml" "$RIG_ST/n1/cluster.conf"
 }
 
