@@ -22,14 +22,22 @@ static uint64_t origin_ms(const struct qd_state *s)
 	return s->outage.alone_since_ms + s->params.post_fail_ms;
 }
 
+/* Return for how long after the start of its round this node may begin. That should span a cycle, but a
+ * request that has hung must not keep the round open while the peer has its own. */
+static uint64_t round_open_ms(const struct qd_state *s)
+{
+	const uint64_t quarter_ms = s->params.token_ms / 4;
+	const uint64_t slow_ms = s->cycle.slow_ms < quarter_ms ? s->cycle.slow_ms : quarter_ms;
+	const uint64_t cycle_ms = s->params.timings.interval_ms + (disk_is_lost(s) ? 0 : slow_ms);
+
+	return quarter_ms > cycle_ms ? quarter_ms : cycle_ms;
+}
+
 /* Return the first time from `from_ms` on at which this node may begin to fence. */
 static uint64_t next_chance_ms(const struct qd_state *s, uint64_t from_ms)
 {
 	const uint64_t round_ms = qd_race_round_ms(&s->params);
-	const uint64_t cycle_ms =
-		s->params.timings.interval_ms + (disk_is_lost(s) ? 0 : s->cycle.slow_ms);
-	const uint64_t open_ms =
-		s->params.token_ms / 4 > cycle_ms ? s->params.token_ms / 4 : cycle_ms;
+	const uint64_t open_ms = round_open_ms(s);
 	const bool lower = s->params.node_id == qd_lowest(s->params.nodes);
 	uint64_t start_ms = origin_ms(s) + (lower ? 1 : 2) * round_ms;
 
@@ -97,6 +105,11 @@ bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
 
 	/* The peer leaves time for only one attempt. */
 	if (round_is_closed(s, now_ms) && peer_of(s, qd_lowest(peers(s)))->fence_attempts)
+		return true;
+
+	/* A restarted daemon has not watched the peer fall silent, so its verdict is too late for round 0. */
+	if (round_is_closed(s, now_ms) && s->starting.joined &&
+	    !peer_of(s, qd_lowest(peers(s)))->heartbeat_seen)
 		return true;
 	return race_holds_back(s, now_ms);
 }

@@ -518,6 +518,26 @@ CASE(request_is_logged_as_the_reason, trio_outage, requests_fencing(3), ticks_wi
 CASE(request_without_the_disk_lapses_with_the_quorum, trio_outage, requests_fencing(3), is_alone(),
      ticks_without_disk(2), members_are(7), disk_fails_for_all(), is(m.fences, 0))
 
+TEST(restarted_daemon_fences_an_unseen_peer_only_in_its_round, boots_alone)
+{
+	m.s.starting.joined = true;
+	m.s.params.fence_delay_ms = 2 * LONG * INTERVAL;
+	cycles(LONG);
+	is(m.fences, 0);
+	cycles(2 * LONG);
+	is(m.fences, 1);
+}
+
+TEST(request_that_has_hung_does_not_keep_a_round_open, boots_alone)
+{
+	m.s.starting.joined = true;
+	m.s.params.fence_delay_ms = 2 * LONG * INTERVAL;
+	m.s.cycle.slow_ms = m.s.params.fence_delay_ms;
+	m.s.cycle.slow_until_ms = UINT64_MAX;
+	cycles(LONG);
+	is(m.fences, 0);
+}
+
 /* The peer has shut down while the qdiskd of this node, but not its corosync, was stopped. */
 static void has_missed_the_shutdown(void)
 {
