@@ -5,9 +5,14 @@
  *
  * /etc/wallclock contains the offset in seconds as a line of 12 bytes, such as "+0000003600\n".
  * The file is mapped and is parsed whenever the clock is read, so it must be updated in place.
+ *
+ * Corosync keeps the real time. The kernel does not know of the offset, so a timed wait could end at
+ * once, and a real-time thread that repeats it would stall the whole host.
  */
+#include <errno.h>
 #include <fcntl.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -20,9 +25,12 @@ static const char *line;
 
 __attribute__((constructor)) static void line_open(void)
 {
-	int fd = open("/etc/wallclock", O_RDONLY | O_CLOEXEC);
 	void *at;
+	int fd;
 
+	if (strcmp(program_invocation_short_name, "corosync") == 0)
+		return;
+	fd = open("/etc/wallclock", O_RDONLY | O_CLOEXEC);
 	if (fd < 0)
 		return;
 	at = mmap(NULL, LINE_BYTES, PROT_READ, MAP_SHARED, fd, 0);
