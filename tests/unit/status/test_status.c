@@ -181,6 +181,8 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->fences = s->fences_by_disk = s->pacemaker.action_off = true;
 	s->pacemaker.state = SURVEY_RUNNING;
 	s->pacemaker.cluster.maintenance_mode = s->pacemaker.cluster.fencing_disabled = true;
+	s->pacemaker.cluster.freezes = s->pacemaker.may_only_isolate = true;
+	s->pacemaker.has_dlm = s->starting.unlimited = false;
 	s->suspension = STATUS_SUSPENDED_BY_PEER;
 	s->self_fences = true;
 	LONGEST(s->maintenance_reason);
