@@ -27,7 +27,7 @@ static uint64_t origin_ms(const struct qd_state *s)
 static uint64_t round_open_ms(const struct qd_state *s)
 {
 	const uint64_t quarter_ms = s->params.token_ms / 4;
-	const uint64_t slow_ms = s->cycle.slow_ms < quarter_ms ? s->cycle.slow_ms : quarter_ms;
+	const uint64_t slow_ms = s->cycle.slow_ms < s->params.token_ms ? s->cycle.slow_ms : 0;
 	const uint64_t cycle_ms = s->params.timings.interval_ms + (disk_is_lost(s) ? 0 : slow_ms);
 
 	return quarter_ms > cycle_ms ? quarter_ms : cycle_ms;
