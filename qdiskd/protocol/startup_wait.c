@@ -179,7 +179,7 @@ static void corosync_track(struct qd_state *s)
 	s->starting.joined |= (peers(s) & ~cs->members) == 0;
 }
 
-/* Begin the wait for a peer anew whenever it shows itself, as a member or with a new incarnation. */
+/* Restart the wait for a peer whenever it is a member or has a new incarnation. */
 static void absences_track(struct qd_state *s, uint64_t now_ms)
 {
 	for_each_node (id, peers(s)) {
