@@ -295,17 +295,19 @@ void qd_engine_tick(struct qd_engine *e, uint32_t missed)
  * cycles that follow a hang in quick succession do not shorten a wait.
  *
  * A read may take over several ticks. The additional ones count only as far as the previous tick's
- * read had as many, because a single hang says nothing about the peers, which may have shared it. */
+ * read had as many, because a single hang says nothing about the peers, which may have shared it.
+ * On a slow disk, the number varies by one from read to read, and that must not delay the timeouts. */
 static void engine_count_ticks(struct qd_engine *e, struct qd_input *in)
 {
 	const uint32_t due = e->ticks_uncounted - e->tick_pending;
+	const uint32_t limit = e->extra_ticks + (e->state.cycle.slow_ms ? 1 : 0);
 
 	if (due == 0)
 		return;
 	if (!e->tick && in->now_ms - e->tick_read_ms < e->state.params.timings.interval_ms)
 		return;
 	in->tick = true;
-	in->extra_ticks = due - 1 < e->extra_ticks ? due - 1 : e->extra_ticks;
+	in->extra_ticks = due - 1 < limit ? due - 1 : limit;
 	e->extra_ticks = due - 1;
 	e->ticks_uncounted -= due;
 	e->tick_read_ms = in->now_ms;
