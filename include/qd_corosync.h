@@ -92,11 +92,10 @@ struct qd_corosync {
 	qd_mask daemons_since_join;
 	/* Nodes whose qdiskd has exited cleanly, whether or not it wrote its shutdown record. */
 	qd_mask left;
-	/* Members whose latest liveness message arrived within the last interval and did not have
-	 * `disk_failed` set. A node with a working disk sends such messages only if it has a
-	 * reason, such as missing a peer's heartbeats, so a healthy member is usually not in this
-	 * set. */
-	qd_mask disk_ok;
+	/* Members whose latest liveness message arrived within the last interval. A node with a working
+	 * disk sends such messages only if it has a reason, such as missing a peer's heartbeats, so a
+	 * healthy member is usually not in this set. */
+	qd_mask heard;
 	/* Current or former members whose latest echo names a different quorum disk. */
 	qd_mask other_disk;
 	/* When this node sent the latest of its liveness messages that has come back to it in the

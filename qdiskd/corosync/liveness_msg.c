@@ -166,7 +166,7 @@ bool liveness_msg_receive(struct liveness_msg *w, uint32_t from, const void *dat
 		return true;
 	}
 	failed = get32(bytes + 4) & FLAG_DISK_FAILED;
-	w->heard[from - 1].disk_ok_ms = failed ? 0 : now_ms;
+	w->heard[from - 1].arrival_ms = now_ms;
 	w->heard[from - 1].number = get64(bytes + 24);
 	w->heard[from - 1].disk_failed = failed;
 	w->liveness_acked_ms = later(w->liveness_acked_ms, sent_ms(w, acked_number(w, bytes)));
@@ -184,21 +184,22 @@ qd_mask liveness_msg_disk_failed(const struct liveness_msg *w, qd_mask members)
 	return failed;
 }
 
-qd_mask liveness_msg_disk_ok(const struct liveness_msg *w, qd_mask members, uint64_t since_ms)
+qd_mask liveness_msg_heard(const struct liveness_msg *w, qd_mask members, uint64_t since_ms)
 {
-	qd_mask healthy = 0;
+	qd_mask heard = 0;
 
 	for_each_node (id, members) {
-		if (w->heard[id - 1].disk_ok_ms > since_ms)
-			healthy |= qd_bit(id);
+		if (w->heard[id - 1].arrival_ms > since_ms)
+			heard |= qd_bit(id);
 	}
-	return healthy;
+	return heard;
 }
 
-void liveness_msg_export(const struct liveness_msg *w, uint64_t ok_since_ms, struct qd_corosync *cs)
+void liveness_msg_export(const struct liveness_msg *w, uint64_t heard_since_ms,
+			 struct qd_corosync *cs)
 {
 	cs->disk_failed = liveness_msg_disk_failed(w, cs->members);
-	cs->disk_ok = liveness_msg_disk_ok(w, cs->members, ok_since_ms);
+	cs->heard = liveness_msg_heard(w, cs->members, heard_since_ms);
 	cs->round_trip_sent_ms = w->round_trip_sent_ms;
 	cs->liveness_acked_ms = w->liveness_acked_ms;
 }

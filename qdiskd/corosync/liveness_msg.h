@@ -40,8 +40,7 @@ struct liveness_msg {
 	struct {
 		uint64_t number;  /* 0 if there was no message */
 		bool disk_failed; /* it reports that the peer's quorum disk has failed */
-		uint64_t
-			disk_ok_ms; /* its arrival time if it reports a working disk; otherwise 0 */
+		uint64_t arrival_ms;
 	} heard[QD_NODE_MAX];
 };
 
@@ -83,17 +82,15 @@ bool liveness_msg_receive(struct liveness_msg *state, uint32_t from, const void 
 /** Return those of `members` whose last message reports that their quorum disk has failed. */
 qd_mask liveness_msg_disk_failed(const struct liveness_msg *state, qd_mask members);
 
-/**
- * Return those of `members` whose last message arrived after `since_ms` and reports a good disk.
- */
-qd_mask liveness_msg_disk_ok(const struct liveness_msg *state, qd_mask members, uint64_t since_ms);
+/** Return those of `members` whose last message arrived after `since_ms`. */
+qd_mask liveness_msg_heard(const struct liveness_msg *state, qd_mask members, uint64_t since_ms);
 
 /**
  * Fill in the liveness members of `cs` for the protocol, based on cs->members.
  *
- * @param ok_since_ms  a report of a working disk counts only if it arrived after this time
+ * @param heard_since_ms  a report of a working disk counts only if it arrived after this time
  */
-void liveness_msg_export(const struct liveness_msg *state, uint64_t ok_since_ms,
+void liveness_msg_export(const struct liveness_msg *state, uint64_t heard_since_ms,
 			 struct qd_corosync *cs);
 
 #endif

@@ -11,7 +11,7 @@
 
 /* ---- Signs of life ---- */
 
-/* The reports below are the peers' liveness messages. A report that a peer's disk works shows that
+/* The reports below are the peers' liveness messages. Any report that has just arrived shows that
  * the peer is alive now. A report that its disk has failed counts as a sign of life for as long as
  * the membership lasts. The reason is that a single dead member stops all corosync traffic, so a
  * live peer could not repeat its report, and would be declared dead as well.
@@ -22,8 +22,7 @@ void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms)
 {
 	const struct qd_corosync *cs = &s->cs;
 	const bool races = qd_count(peers(s)) == 1 && qd_outage_mode_possible(s);
-	const qd_mask confirmed =
-		forming ? cs->members : cs->disk_ok | (races ? 0 : cs->disk_failed);
+	const qd_mask confirmed = forming ? cs->members : cs->heard | (races ? 0 : cs->disk_failed);
 
 	if (!cs_usable(cs))
 		return;

@@ -143,7 +143,7 @@ static void mode_update(struct qd_state *s, struct qd_actions *out)
 	const qd_mask daemons = cs->members & cs->daemons & peers(s);
 	const bool was_active = s->outage.active;
 
-	if (!qd_runs_without_disk(s) || (cs->disk_ok & peers(s)))
+	if (!qd_runs_without_disk(s) || (cs->heard & ~cs->disk_failed & peers(s)))
 		s->outage.active = false;
 	else if (disk_is_lost(s) && cs->quorate && !cs->syncing && !(daemons & ~cs->disk_failed))
 		s->outage.active = true;

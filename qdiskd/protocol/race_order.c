@@ -22,13 +22,19 @@ static uint64_t origin_ms(const struct qd_state *s)
 	return s->outage.alone_since_ms + s->params.post_fail_ms;
 }
 
+/* Return how long the cycles take on a slow disk, or 0. A request that has hung does not count. */
+static uint64_t slow_cycle_ms(const struct qd_state *s)
+{
+	return s->cycle.slow_ms < s->params.token_ms ? s->cycle.slow_ms : 0;
+}
+
 /* Return for how long after the start of its round this node may begin. That should span a cycle, but a
  * request that has hung must not keep the round open while the peer has its own. */
 static uint64_t round_open_ms(const struct qd_state *s)
 {
 	const uint64_t quarter_ms = s->params.token_ms / 4;
-	const uint64_t slow_ms = s->cycle.slow_ms < s->params.token_ms ? s->cycle.slow_ms : 0;
-	const uint64_t cycle_ms = s->params.timings.interval_ms + (disk_is_lost(s) ? 0 : slow_ms);
+	const uint64_t cycle_ms =
+		s->params.timings.interval_ms + (disk_is_lost(s) ? 0 : slow_cycle_ms(s));
 
 	return quarter_ms > cycle_ms ? quarter_ms : cycle_ms;
 }
@@ -83,7 +89,11 @@ uint64_t race_chance_ms(const struct qd_state *s, uint64_t from_ms)
 /* Return true if the peer of a pair may be racing, and this node's round is not open. */
 static bool round_is_closed(const struct qd_state *s, uint64_t now_ms)
 {
-	if (qd_count(peers(s)) != 1 || !qd_outage_mode_possible(s) || !s->outage.alone_since_ms)
+	if (qd_count(peers(s)) != 1 || !s->outage.alone_since_ms)
+		return false;
+
+	/* The peer may be in outage mode although a reload has turned that off on this node. */
+	if (!qd_outage_mode_possible(s) && !qd_outage_blockers(s))
 		return false;
 	if (peers(s) & (s->cs.members | s->guard.outage.stopped))
 		return false;
@@ -114,6 +124,27 @@ bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
 	return race_holds_back(s, now_ms);
 }
 
+/* Return true if this node has not watched all of its peer's silence. Only successful reads count toward a
+ * verdict, so even an outage that is too short to cost the vote delays it. */
+static bool verdict_is_delayed(const struct qd_state *s)
+{
+	const uint32_t id = qd_lowest(peers(s));
+	const struct qd_peer *m;
+	uint64_t interval_ms, watched_ms;
+
+	if (qd_count(peers(s)) != 1)
+		return false;
+	m = peer_of(s, id);
+	if (!heartbeats_expected(m) || m->timed_out || !m->missed)
+		return false;
+	interval_ms = peer_interval_ms(m, &s->params);
+	watched_ms = qd_peer_silent_intervals(s, id) * interval_ms;
+
+	/* The peer allows for three cycles; see peer_fences_by_ms(). */
+	return m->read_ms >
+	       m->heartbeat_after_ms + watched_ms + 3 * (interval_ms + slow_cycle_ms(s));
+}
+
 void race_order_update(struct qd_state *s, uint64_t now_ms)
 {
 	/* Corosync may already have a third member that this daemon does not know yet. */
@@ -121,6 +152,6 @@ void race_order_update(struct qd_state *s, uint64_t now_ms)
 		s->outage.alone_since_ms = 0;
 	else if (!s->outage.alone_since_ms)
 		s->outage.alone_since_ms = now_ms;
-	if (s->self.heartbeat_lapsed || qd_fencing_suspended(s, now_ms))
+	if (s->self.heartbeat_lapsed || verdict_is_delayed(s) || qd_fencing_suspended(s, now_ms))
 		s->outage.hindered_ms = now_ms;
 }

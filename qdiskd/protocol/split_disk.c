@@ -62,8 +62,9 @@ void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 
 		m->unseen_ms =
 			is_unseen(s, m, id) ? m->unseen_ms + s->params.timings.interval_ms : 0;
-		m->ticks_disk_ok =
-			traffic_works && qd_has(s->cs.disk_ok, id) ? m->ticks_disk_ok + 1 : 0;
+		m->ticks_disk_ok = traffic_works && qd_has(s->cs.heard & ~s->cs.disk_failed, id)
+					   ? m->ticks_disk_ok + 1
+					   : 0;
 		if (heartbeats_visible(m) || peer_fenced(m) || daemon_ended) {
 			s->split_disk_peers &= ~qd_bit(id);
 		} else if (!qd_has(s->split_disk_peers, id) && writes_elsewhere(s, m)) {

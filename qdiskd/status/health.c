@@ -66,7 +66,7 @@ static qd_mask running(const struct status_snapshot *s)
 	qd_mask nodes = 0;
 
 	if (s->outage.active)
-		return (s->corosync.disk_failed | s->corosync.disk_ok | qd_bit(s->node_id)) &
+		return (s->corosync.disk_failed | s->corosync.heard | qd_bit(s->node_id)) &
 		       s->corosync.members;
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
 		const struct status_node *n = &s->node[i];

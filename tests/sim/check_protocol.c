@@ -89,12 +89,13 @@ void sim_check_vote_expiry(struct sim_world *w, struct sim_node *n)
 
 /* quorum-during-outage: a node in outage mode must be quorate if its membership works and has a
  * majority of the nodes, or if the node has stopped its only peer. This does not apply
- * shortly after corosync has started, or after a task has changed the configuration. */
+ * shortly after corosync has started, during the startup wait, or after a task has changed the
+ * configuration. */
 void sim_check_outage_quorum(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
 	bool should = sim_in_outage_mode(n) && n->co.up && !n->co.reported_quorate &&
-		      !s->stop.wanted && !w->conf.changed &&
+		      !s->stop.wanted && !s->starting.awaited && !w->conf.changed &&
 		      (s->guard.outage.stopped ||
 		       2 * (uint32_t)__builtin_popcountll(n->co.members) > sim_regular_count(w)) &&
 		      !n->co.syncing && sim_totem_flows(w, n) &&

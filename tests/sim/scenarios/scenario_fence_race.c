@@ -148,6 +148,21 @@ SCENARIO(one_node_survives_if_the_disk_returns_during_the_race)
 	}
 }
 
+/* The outage is too short to cost the node its vote, but it delays the verdict on the peer. */
+SCENARIO(one_node_survives_if_a_short_outage_delays_its_verdict)
+{
+	for (uint32_t k = 0; k < 60; k++) {
+		pair_runs(w, k);
+		sim_stage_networks(w, "ab");
+		sim_stage_wait(w, 500 * (k / 2 % 6));
+		loses_disk(&w->node[0]);
+		loses_disk(&w->node[1]);
+		sim_stage_wait(w, 1500 + 1000 * (k / 12));
+		w->node[k % 2].error_per_mille = 0;
+		(void)survivor(w); /* either may win */
+	}
+}
+
 SCENARIO(one_node_survives_if_both_lose_the_disk_at_different_times)
 {
 	for (uint32_t k = 0; k < 40; k++) {

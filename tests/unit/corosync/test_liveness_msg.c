@@ -68,10 +68,9 @@ TEST(disk_failure_report_reaches_all_peers, three)
 
 CASE(disk_failure_report_is_cleared_by_a_later_message, three, broadcast(2, &disk_failed, NOW),
      broadcast(2, &disk_ok, NOW + 50), is(disk_failures_seen_by(1), 0))
-CASE(disk_ok_report_counts_only_while_it_is_recent, three, broadcast(2, &probe, NOW),
-     is(liveness_msg_disk_ok(&node[1], 7, NOW - 1), 2),
-     is(liveness_msg_disk_ok(&node[1], 7, NOW), 0), broadcast(2, &disk_failed, NOW + 50),
-     is(liveness_msg_disk_ok(&node[1], 7, NOW - 1), 0))
+CASE(message_counts_as_heard_only_while_it_is_recent, three, broadcast(2, &probe, NOW),
+     is(liveness_msg_heard(&node[1], 7, NOW - 1), 2), is(liveness_msg_heard(&node[1], 7, NOW), 0),
+     broadcast(2, &disk_failed, NOW + 50), is(liveness_msg_heard(&node[1], 7, NOW), 2))
 CASE(disk_failure_reports_are_limited_to_the_requested_nodes, three,
      broadcast(2, &disk_failed, NOW), broadcast(3, &disk_failed, NOW),
      is(liveness_msg_disk_failed(&node[1], 1 | 4), qd_bit(3)))

@@ -71,7 +71,7 @@ static void disk_fails_for_all(void)
 {
 	m.heartbeating = m.following = 0;
 	m.in.cs.disk_failed = others() & m.in.cs.members;
-	m.in.cs.disk_ok = 0;
+	m.in.cs.heard = 0;
 	ticks_without_disk(LONG);
 }
 
@@ -80,7 +80,7 @@ static void members_are(qd_mask members)
 	struct qd_corosync *cs = &m.in.cs;
 
 	cs->disk_failed &= members;
-	cs->disk_ok &= members;
+	cs->heard &= members;
 	cs->daemons = cs->daemons_since_join = members;
 	m.following &= members;
 	membership_changes(cs->ring.seq + 1, members);
@@ -240,8 +240,8 @@ CASE(outage_mode_does_not_begin_before_the_heartbeat_has_lapsed, trio, m.in.cs.d
      is(qd_in_outage_mode(&m.s), false))
 CASE(outage_mode_outlasts_the_reports, trio_outage, m.in.cs.disk_failed = 0, members_are(7),
      ticks_without_disk(1), is(qd_in_outage_mode(&m.s), true))
-CASE(outage_mode_ends_when_a_member_has_the_disk, trio_outage, m.in.cs.disk_ok = 1,
-     ticks_without_disk(1), is(qd_in_outage_mode(&m.s), false),
+CASE(outage_mode_ends_when_a_member_has_the_disk, trio_outage, m.in.cs.heard = 1,
+     m.in.cs.disk_failed &= ~(qd_mask)1, ticks_without_disk(1), is(qd_in_outage_mode(&m.s), false),
      is(m.logged[QD_LOGMSG_OUTAGE_OVER], 1))
 
 TEST(outage_mode_ends_without_a_withdrawal_when_the_disk_returns, trio_outage)
@@ -347,7 +347,7 @@ CASE(higher_id_fences_one_round_later, NULL, outage_as(2, 2), is_alone(), fences
 static void loses_the_disk_alone(uint32_t self_id)
 {
 	runs_as(self_id, 2);
-	m.in.cs.disk_ok = others();
+	m.in.cs.heard = others();
 	ticks_without_disk(LONG);
 }
 
