@@ -605,14 +605,6 @@ qd_mask qd_maintenance_unconfirmed(const struct qd_state *state);
  */
 bool qd_fencing_suspended(const struct qd_state *state, uint64_t now_ms);
 
-/** For the status: return when path_timeout expires for peer `id` if it writes no more heartbeats.
- * The result has no meaning while Pacemaker's settings suspend fencing. */
-uint64_t qd_path_timeout_end_ms(const struct qd_state *state, uint32_t id);
-
-/** For the status: return when io_timeout or the watchdog will reset this node, if neither its disk
- * nor the liveness acks return. Return 0 if no such reset is approaching. */
-uint64_t qd_self_fence_due_ms(const struct qd_state *state, uint64_t now_ms);
-
 /**
  * Return true if the block's state is active (initializing, running or master) and the block has no
  * extension, which means that CMAN's qdiskd wrote it.

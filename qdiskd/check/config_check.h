@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The configuration check behind 'qdisk-tool check', and the chart of worst-case timings.
+ * The configuration check behind 'qdisk-tool check'.
  *
  * The caller (qdiskd/tool/cmd_check.c) gathers the inputs; the functions in this header only evaluate
  * them and perform no I/O. The report begins with the findings of qd_params_resolve(), followed by
@@ -158,17 +158,6 @@ uint32_t check_nvme_failover_s(uint32_t keep_alive_s);
 void check_block_device(struct check_report *r, const struct check_disk_info *disk,
 			const struct qd_timings *t);
 
-/** How long the cluster waits after a failure before it fences a node, in milliseconds. */
-struct check_delays {
-	uint64_t node_ms;      /* after the death of a node */
-	uint64_t partition_ms; /* after a network partition */
-	uint64_t race_ms;      /* the further wait of the later node of a pair without the disk */
-	uint64_t path_ms;      /* after one node has lost the disk; UINT64_MAX means never */
-};
-
-/** Calculate the delays from the timings. */
-struct check_delays check_delays_of(const struct qd_params *params);
-
 /**
  * If this environment variable is set, `qdisk-tool check` does not query qdiskd, and prints only its
  * first error, as a record for check_finding_parse(). qdiskd sets it for its periodic check.
@@ -177,18 +166,5 @@ struct check_delays check_delays_of(const struct qd_params *params);
 
 /** qdisk-check-paths prints this before the interface that corosync and the quorum disk share. */
 #define CHECK_INTERFACE_PREFIX "interface "
-
-/** Size of the buffer for the timing chart. */
-#define CHECK_CHART_BYTES 4096u
-
-/**
- * Draw a text chart of the worst-case timing of each kind of failure. Each failure gets a bar on a
- * common time axis, followed by its legend.
- *
- * @param prefix     string with which every line begins
- * @param[out] text  the chart, NUL-terminated and truncated if necessary
- */
-void check_timing_chart(const struct qd_params *params, const char *prefix,
-			char text[CHECK_CHART_BYTES]);
 
 #endif

@@ -172,7 +172,7 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	struct daemon *d = ctx;
 
 	snapshot_take(d, state, now_ms, wall_s);
-	values_check(d, now_ms);
+	values_check(d);
 	problems_log(d, now_ms);
 	status_publish(&d->status_threads, &d->snapshot);
 	fencing_track_peers(d, state);

@@ -7,19 +7,12 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/param.h>
 #include <syslog.h>
 
 #include "daemon.h"
 #include "events.h"
 
 #define REPEAT_MS 3600000u
-
-/* A countdown is logged again if its end has moved by more than this. */
-#define TIMER_MOVED_MS 10000u
-
-/* The unit of cs_values.countdown, in which the longest maintenance window fits into 16 bits. */
-#define COUNTDOWN_UNIT_MS 2000u
 
 /* ---- The log of problems ---- */
 
@@ -52,13 +45,9 @@ static void on_problem(const struct problem_search *f, enum problem_level level,
 	if (!entry)
 		return;
 	entry->found = true;
-	if (entry->logged[0] && (f->timer_ms > entry->timer_ms + TIMER_MOVED_MS ||
-				 entry->timer_ms > f->timer_ms + TIMER_MOVED_MS))
-		entry->due_ms = f->now_ms;
 	if (f->type->log_after_s ? f->now_ms < entry->due_ms : strcmp(entry->logged, text) == 0)
 		return;
 	entry->due_ms = f->now_ms + REPEAT_MS;
-	entry->timer_ms = f->timer_ms;
 	(void)snprintf(entry->logged, sizeof(entry->logged), "%s", text);
 	(void)snprintf(line, sizeof(line), "%s%s%s", text, remedy[0] ? "; remedy: " : "", remedy);
 	event_emit(d, level == CRITICAL ? LOG_ERR : LOG_WARNING, f->type->begin_event, f->node,
@@ -81,8 +70,7 @@ void problems_log(struct daemon *d, uint64_t now_ms)
 	for (const struct problem_type *type = problem_types; type->name; type++) {
 		if (type->logged)
 			type->find(&(struct problem_search){ type, &d->snapshot, now_ms,
-							     d->snapshot.node_id, on_problem, d,
-							     0 });
+							     d->snapshot.node_id, on_problem, d });
 	}
 	for (unsigned i = m->count; i > 0; i--) {
 		struct tracked_problem *entry = &m->problem[i - 1];
@@ -172,7 +160,7 @@ void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_i
 	}
 }
 
-/* ---- What the status needs from the peers ---- */
+/* ---- The reason of a maintenance window ---- */
 
 void window_reason_set(struct daemon *d, const char *reason)
 {
@@ -194,37 +182,7 @@ static void window_reason_learn(struct daemon *d, const struct cs_values reporte
 	}
 }
 
-/* A node without the disk cannot compute its own countdown. It knows neither whether a peer could
- * evict it, nor whether a maintenance window has begun since. */
-static void countdowns_put(const struct status_snapshot *s, uint64_t now_ms, struct cs_values *v)
-{
-	for (uint32_t i = 0; i < s->node_count; i++) {
-		const struct status_timer *timer = &s->node[i].timer;
-		const uint64_t left_ms = timer->due_ms > now_ms ? timer->due_ms - now_ms : 0;
-
-		if (timer->kind == STATUS_TIMER_PATH && s->node[i].id != s->node_id)
-			v->countdown[s->node[i].id - 1] =
-				(uint16_t)MIN(1 + left_ms / COUNTDOWN_UNIT_MS, UINT16_MAX);
-	}
-}
-
-/* Return the earliest end of path_timeout that a member reports for this node. */
-static struct status_timer countdown_get(const struct daemon *d, uint64_t now_ms,
-					 const struct cs_values reported[QD_NODE_MAX])
-{
-	struct status_timer timer = { .kind = STATUS_TIMER_NONE };
-
-	for_each_node (id, d->cs_state.members) {
-		const uint64_t units = reported[id - 1].countdown[d->params.node_id - 1];
-		const uint64_t due_ms = now_ms + (units - 1) * COUNTDOWN_UNIT_MS;
-
-		if (units && (timer.kind == STATUS_TIMER_NONE || due_ms < timer.due_ms))
-			timer = (struct status_timer){ STATUS_TIMER_PATH, id, due_ms };
-	}
-	return timer;
-}
-
-void values_check(struct daemon *d, uint64_t now_ms)
+void values_check(struct daemon *d)
 {
 	struct cs_values local = values_of(&d->params), reported[QD_NODE_MAX];
 
@@ -234,10 +192,8 @@ void values_check(struct daemon *d, uint64_t now_ms)
 		memcpy(local.window_reason, d->snapshot.maintenance_reason,
 		       sizeof(local.window_reason));
 	}
-	countdowns_put(&d->snapshot, now_ms, &local);
 	cs_values(d->cs, d->params.node_id, &local, reported);
 	values_differ(reported, d->params.node_id, &d->cs_config, d->snapshot.differs,
 		      sizeof(d->snapshot.differs));
 	window_reason_learn(d, reported);
-	d->cluster_monitor.own_timer = countdown_get(d, now_ms, reported);
 }

@@ -16,14 +16,12 @@ struct cluster_monitor {
 	struct tracked_problem {
 		const struct problem_type *type;
 		uint32_t node;
-		bool found;	   /* the running call to problems_log() has found it again */
-		uint64_t due_ms;   /* when to log it next, if its type has a delay */
-		uint64_t timer_ms; /* problem_search.timer_ms when it was last logged */
+		bool found;	 /* the running call to problems_log() has found it again */
+		uint64_t due_ms; /* when to log it next, if its type has a delay */
 		char logged[PROBLEM_TEXT_LEN]; /* the text that was last logged; "" if none */
 	} problem[TRACKED_PROBLEMS_MAX];
 	unsigned count;
 	uint32_t window_order; /* the maintenance order that snapshot.maintenance_reason explains */
-	struct status_timer own_timer; /* this node's path_timeout, as its peers report it */
 };
 
 /** Record the administrator's reason for the current maintenance order. It is truncated to fit. */
@@ -32,9 +30,9 @@ void window_reason_set(struct daemon *d, const char *reason);
 /** Log the problems that have begun or ended in d->snapshot. Call this after each cycle. */
 void problems_log(struct daemon *d, uint64_t now_ms);
 
-/** Exchange the settings, the reason of the maintenance window and the countdowns with the peers, and
- * update d->snapshot.differs. */
-void values_check(struct daemon *d, uint64_t now_ms);
+/** Exchange the settings and the reason of the maintenance window with the peers, and update
+ * d->snapshot.differs. */
+void values_check(struct daemon *d);
 
 /**
  * Describe the settings in which other nodes differ from node `self_id`.

@@ -113,10 +113,8 @@ static void print_mistakes(const struct daemon *d)
 int print_config_report(const struct daemon *d)
 {
 	const struct qd_params *p = &d->params;
-	char drawing[CHECK_CHART_BYTES];
 
 	print_mistakes(d);
-	check_timing_chart(p, "# ", drawing);
 	printf("# %s: %s\n", d->config.file,
 	       d->findings.errors ? "rejected; see the errors above" : "valid");
 	printf("# token %u ms, consensus %u ms%s\n", p->token_ms, p->consensus_ms,
@@ -141,7 +139,5 @@ int print_config_report(const struct daemon *d)
 		       d->config.quorum_dev_poll_ms);
 	if (d->findings.timing_summary[0])
 		printf("# Do not install this output: it is derived from the rejected timings.\n");
-	else
-		fputs(drawing, stdout);
 	return corosync_conf_show(d);
 }

@@ -18,7 +18,7 @@
 #include "reload.h"
 #include "restart_pending.h"
 #include "status_thread.h"
-#include "status_timers.h"
+#include "status_timeout.h"
 
 /* Record the program's inode, so that tools can tell if an upgrade has replaced the file. */
 static void program_fill(struct status_snapshot *s)
@@ -46,7 +46,7 @@ static void fixed_fill(struct daemon *d)
 	(void)snprintf(s->label, sizeof(s->label), "%s", d->disk.label.name);
 	s->node_id = d->params.node_id;
 	s->timings = d->params.timings;
-	s->delays = check_delays_of(&d->params);
+	s->path_timeout_ms = d->params.path_timeout_ms;
 	s->master_wins = d->params.master_wins;
 	s->fences = d->params.fencing;
 	s->self_fences = d->params.self_fence_on_timeout;
@@ -295,6 +295,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		struct status_node *row = &s->node[i];
 
+		row->timeout = status_timeout_of(state, row->id, now_ms);
 		if (row->id == state->params.node_id) {
 			self_fill(row, state, now_ms);
 			row->guests = d->pacemaker.survey.guests;
@@ -345,7 +346,6 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	failing_fill(d);
 	vote_fill(d, state);
 	nodes_fill(d, state, now_ms);
-	timers_fill(s, state, &d->cluster_monitor.own_timer, now_ms);
 	strays_update(&d->strays, &d->engine, s);
 	s->score = state->ranking.score;
 	s->score_max = state->ranking.score_max;

@@ -35,7 +35,6 @@ struct survey {
 	bool would_fence;
 	bool no_startup_fencing; /* the CIB file has startup-fencing=false */
 	bool device_delayed;	 /* a fence device in the CIB file has a delay */
-	bool priority_delayed;	 /* the CIB file has a priority-fencing-delay */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other

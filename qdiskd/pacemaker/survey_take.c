@@ -39,7 +39,6 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	survey.has_dlm = cib && cib->has_dlm;
 	survey.would_fence = !cib || would_fence(cib, code == 0 ? &survey.cluster : NULL);
 	survey.no_startup_fencing = !cib || cib->no_startup_fencing;
-	survey.priority_delayed = cib && cib->delayed_by_priority;
 	for (uint32_t i = 0; cib && i < cib->device_count; i++)
 		survey.device_delayed |= cib->device[i].delayed;
 	if (code == PACEMAKER_NOT_RUNNING) {

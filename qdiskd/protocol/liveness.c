@@ -410,28 +410,3 @@ void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct
 	if (slow)
 		(void)check_deadline(s, s->liveness.pet_ms + s->enforced.interval_ms, now_ms);
 }
-
-/* ---- The prediction for the status ---- */
-
-uint64_t qd_self_fence_due_ms(const struct qd_state *s, uint64_t now_ms)
-{
-	const uint64_t alive_ms = s->liveness.known_alive_ms, interval_ms = s->enforced.interval_ms;
-	const uint64_t report_ms = disk_failure_report_delay_ms(
-		(uint32_t)s->enforced.eviction_timeout_ms, (uint32_t)interval_ms);
-	const uint64_t safe_ms = safe_from_eviction_until_ms(s),
-		       withdraw_ms = alive_ms + s->enforced.withdraw_timeout_ms;
-	const uint64_t last_pet_ms = safe_ms < withdraw_ms ? safe_ms : withdraw_ms;
-	const uint64_t watchdog_ms = last_pet_ms + qd_enforced_watchdog_ms(s);
-
-	if (!s->params.self_fence_on_timeout || !s->liveness.last_write_ms)
-		return 0;
-	if (s->liveness.disk_outage || survivor_lease_valid(s, now_ms))
-		return 0;
-
-	/* The first liveness ack may still be on its way. */
-	if (now_ms < alive_ms + report_ms + 2 * interval_ms)
-		return 0;
-	if (s->params.watchdog && watchdog_ms < liveness_deadline_ms(s))
-		return watchdog_ms;
-	return liveness_deadline_ms(s);
-}

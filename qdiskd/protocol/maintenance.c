@@ -144,11 +144,6 @@ static uint64_t without_disk_since_ms(const struct qd_state *s, const struct qd_
 	return s->suspension.end_ms > since_ms ? s->suspension.end_ms : since_ms;
 }
 
-uint64_t qd_path_timeout_end_ms(const struct qd_state *s, uint32_t id)
-{
-	return without_disk_since_ms(s, peer_of(s, id)) + s->params.path_timeout_ms;
-}
-
 uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms)
 {
 	const uint64_t since_ms = without_disk_since_ms(s, m);

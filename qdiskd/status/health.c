@@ -32,16 +32,15 @@ enum loss {
 
 /* The predicted result of one failure. */
 struct outcome {
-	bool possible;	       /* false if there is nothing of this kind to lose */
-	bool waits;	       /* the survivors have no quorum until they have fenced the node */
-	uint32_t node;	       /* the node that fails; 0 if the failure is not that of a node */
-	qd_mask quorate;       /* the nodes that are quorate afterward; 0 if the cluster stops */
-	qd_mask stop;	       /* the surviving nodes that lose quorum */
-	uint32_t votes;	       /* votes of the partition that was evaluated */
-	bool one_wins;	       /* only one node of `quorate` wins, and it is not known which */
-	bool needs_majority;   /* no node would have quorum if all were isolated */
-	const char *preferred; /* why the guests' rule picks the node in `quorate`; or NULL */
-	uint64_t delay_ms; /* time until the lost nodes are fenced, without the wait in a race */
+	bool possible;		  /* false if there is nothing of this kind to lose */
+	bool waits;		  /* the survivors have no quorum until they have fenced the node */
+	uint32_t node;		  /* the node that fails; 0 if the failure is not that of a node */
+	qd_mask quorate;	  /* the nodes that are quorate afterward; 0 if the cluster stops */
+	qd_mask stop;		  /* the surviving nodes that lose quorum */
+	uint32_t votes;		  /* votes of the partition that was evaluated */
+	bool one_wins;		  /* only one node of `quorate` wins, and it is not known which */
+	bool needs_majority;	  /* no node would have quorum if all were isolated */
+	const char *preferred;	  /* why the guests' rule picks the node in `quorate`; or NULL */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 
@@ -200,7 +199,6 @@ static struct outcome worst_node_failure(const struct status_snapshot *s, qd_mas
 		struct outcome o = takeover_outcome(s, side, waits_for_fencing(s, side));
 
 		o.node = qd_lowest(nodes);
-		o.delay_ms = s->delays.node_ms;
 		services_check(s, qd_bit(o.node), &o);
 		if (!worst.possible || is_worse(s, &o, &worst))
 			worst = o;
@@ -295,7 +293,6 @@ static struct outcome network_outcome(const struct status_snapshot *s)
 	if (worst.quorate && worst.obstacle.kind == OBSTACLE_NONE && partition_is_race(s) &&
 	    s->pacemaker.device_delayed)
 		worst.obstacle.kind = OBSTACLE_FENCE_DELAY;
-	worst.delay_ms = s->delays.partition_ms;
 	worst.possible = (members & (members - 1)) != 0;
 	worst.one_wins = worst.quorate && worst.quorate != candidates;
 	if (worst.one_wins)
@@ -318,7 +315,7 @@ static bool has_vote_without_disk(const struct status_snapshot *s)
 /* Return true if a node that loses only the quorum disk would be evicted at its path_timeout. */
 static bool path_loss_evicts(const struct status_snapshot *s)
 {
-	return s->delays.path_ms != UINT64_MAX && s->suspension == STATUS_NOT_SUSPENDED &&
+	return s->path_timeout_ms != UINT64_MAX && s->suspension == STATUS_NOT_SUSPENDED &&
 	       !s->maintenance_s;
 }
 
@@ -410,10 +407,9 @@ static bool election_runs(const struct status_snapshot *s)
 	return !s->master && !s->outage.active;
 }
 
-/* Return for how many seconds a failure from which the services recover would interrupt them, or 0 if
- * it would not or that is not known. Fencing and the start of the services come on top. */
-static uint64_t interruption_s(const struct status_snapshot *s, enum loss loss,
-			       const struct outcome *o)
+/* Return true if the failure may interrupt a running service, which would then recover. */
+static bool interrupts_services(const struct status_snapshot *s, enum loss loss,
+				const struct outcome *o)
 {
 	qd_mask hit = loss == LOSS_NETWORK && (o->one_wins || o->needs_majority)
 			      ? s->corosync.members
@@ -421,10 +417,8 @@ static uint64_t interruption_s(const struct status_snapshot *s, enum loss loss,
 
 	if (o->waits && stops_without_quorum(s))
 		hit |= o->quorate;
-	if (loss == LOSS_DISK || loss == LOSS_PATH || harm_of(o) > HARM_PAUSE ||
-	    !(hit & serving(s)))
-		return 0;
-	return (o->delay_ms + (o->waits ? s->delays.race_ms : 0) + 999) / 1000;
+	return loss != LOSS_DISK && loss != LOSS_PATH && harm_of(o) <= HARM_PAUSE &&
+	       (hit & serving(s));
 }
 
 /* Return true if this node can predict the effect of the next failure. */
@@ -563,9 +557,8 @@ static void path_text(const struct status_snapshot *s, const struct outcome *o, 
 {
 	(void)snprintf(text, size, "that node %s quorum", members_need_disk(s) ? "loses" : "keeps");
 	if (path_loss_evicts(s))
-		qd_text_add(text, size, ", and is %s after %llu s",
-			    s->fences ? "fenced" : "evicted",
-			    (unsigned long long)(s->delays.path_ms + 999) / 1000);
+		qd_text_add(text, size, ", and is %s after path_timeout",
+			    s->fences ? "fenced" : "evicted");
 	else if (!members_need_disk(s))
 		qd_text_add(text, size, ", and is not fenced");
 	if (!o->quorate) {
@@ -574,30 +567,6 @@ static void path_text(const struct status_snapshot *s, const struct outcome *o, 
 		qd_text_add(text, size, ", but ");
 		add_obstacle(text, size, s, o->obstacle);
 	}
-}
-
-/* Return what may prolong an interruption beyond the configured timeouts, or NULL. */
-static const char *delay_reason(const struct status_snapshot *s, uint64_t now_ms)
-{
-	if (disk_is_slow(s) || io_hangs(s, now_ms))
-		return "the disk is slow";
-	if (election_runs(s))
-		return "there is no master yet";
-	if (s->pacemaker.device_delayed || s->pacemaker.priority_delayed)
-		return "Pacemaker has a fence delay";
-	return NULL;
-}
-
-/* Append the length of an interruption, or only its minimum if the timings do not bound it. */
-static void add_interruption(char *text, size_t size, const struct status_snapshot *s,
-			     uint64_t now_ms, uint64_t seconds)
-{
-	const char *delayed_by = delay_reason(s, now_ms);
-
-	qd_text_add(text, size, "; services down %s %llu s", delayed_by ? "at least" : "about",
-		    (unsigned long long)seconds);
-	if (delayed_by)
-		qd_text_add(text, size, " (%s)", delayed_by);
 }
 
 /* ---- Problems ---- */
@@ -1153,41 +1122,48 @@ static void find_next_start(struct problem_search *f)
 			    "qdiskd would not start again on this node: %s", f->s->startup_problem);
 }
 
-/* Return what happens to a node when its timer expires. */
-static const char *timer_effect(const struct status_snapshot *s, enum status_timer_kind kind)
+/* Return what happens to a node when the timeout expires. */
+static const char *timeout_effect(const struct status_snapshot *s, enum status_timeout timeout)
 {
-	if (kind == STATUS_TIMER_SELF_FENCE)
+	if (timeout == STATUS_TIMEOUT_SELF_FENCE)
 		return "reset itself";
 	if (s->fences)
 		return "be fenced";
-	return s->self_fences && kind == STATUS_TIMER_PATH ? "be evicted, and then reset itself,"
-							   : "be evicted";
+	return s->self_fences && timeout == STATUS_TIMEOUT_PATH
+		       ? "be evicted, and then reset itself,"
+		       : "be evicted";
 }
 
-static void find_countdown(struct problem_search *f)
+/* A node without the disk does not know what its peers will decide, so it says "may" about itself. */
+static void find_timeout(struct problem_search *f)
 {
-	static const char *const causes[] = {
-		[STATUS_TIMER_PATH] = "it has lost the quorum disk (path_timeout)",
-		[STATUS_TIMER_DAEMON] = "its qdiskd has stopped without a shutdown, or hangs",
-		[STATUS_TIMER_WINDOW] = "it has failed and the maintenance window ends then",
-		[STATUS_TIMER_SELF_FENCE] =
-			"it has lost the quorum disk and no other node confirms that it may keep running",
+	static const struct {
+		const char *name, *cause;
+	} timeouts[] = {
+		[STATUS_TIMEOUT_PATH] = { "path_timeout", "it has lost the quorum disk" },
+		[STATUS_TIMEOUT_DAEMON] = { "vote_lifetime",
+					    "its qdiskd has stopped without a shutdown, or hangs" },
+		[STATUS_TIMEOUT_WINDOW] = { "the maintenance window", "it has failed" },
+		[STATUS_TIMEOUT_SELF_FENCE] = { "vote_lifetime or sooner",
+						"it has lost the quorum disk and no other node confirms that it may keep running" },
 	};
 	const struct status_snapshot *s = f->s;
 	char name[STATUS_NAME_LEN];
 
 	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
-		const struct status_timer *timer = &s->node[i].timer;
-		char left[32] = "";
+		const enum status_timeout t = s->node[i].timeout;
+		const bool postponed = s->maintenance_s &&
+				       (t == STATUS_TIMEOUT_PATH || t == STATUS_TIMEOUT_DAEMON);
 
-		if (timer->kind == STATUS_TIMER_NONE)
+		if (t == STATUS_TIMEOUT_NONE)
 			continue;
 		f->node = s->node[i].id;
-		f->timer_ms = timer->due_ms;
-		qd_text_add_time(left, sizeof(left), MAX(timer->due_ms, f->now_ms) - f->now_ms);
-		add_problem(f, CRITICAL, remedy_for_timer(s, &s->node[i]).text,
-			    "%s will %s in %s, because %s", status_node_name(s, f->node, name),
-			    timer_effect(s, timer->kind), left, causes[timer->kind]);
+		add_problem(f, CRITICAL, remedy_for_timeout(s, &s->node[i]).text,
+			    "%s %s %s after %s%s, because %s", status_node_name(s, f->node, name),
+			    f->node == s->node_id ? "may" : "will", timeout_effect(s, t),
+			    timeouts[t].name,
+			    postponed ? ", but not during the maintenance window" : "",
+			    timeouts[t].cause);
 	}
 }
 
@@ -1249,7 +1225,7 @@ static void find_check_error(struct problem_search *f)
 
 const struct problem_type problem_types[] = {
 	/* This comes first, because check_qdisk describes only the first problem. */
-	{ "countdown", .find = find_countdown, .logged = true, .log_after_s = 1 },
+	{ "timeout", .find = find_timeout, .logged = true, .log_after_s = 1 },
 	{ "two-node", .find = find_two_node },
 	{ "device-disabled", .find = find_disabled_device },
 	{ "corosync", .find = find_corosync },
@@ -1313,21 +1289,18 @@ static void add_reservation(char *text, size_t size, const struct status_snapsho
 		qd_text_add(text, size, "; the slow disk may interrupt quorum");
 }
 
-/* Write the members "then" and "down_s" of a prediction. */
+/* Write the member "then" of a prediction. */
 static void put_result(struct out *o, const struct status_snapshot *s, enum loss loss,
-		       const struct outcome *out, uint64_t now_ms)
+		       const struct outcome *out)
 {
-	const uint64_t down_s = interruption_s(s, loss, out);
 	char text[2 * PROBLEM_LEN];
 
 	if (loss == LOSS_PATH)
 		path_text(s, out, text, sizeof(text));
 	else
 		outcome_text(s, out, text, sizeof(text));
-	if (down_s) {
-		add_interruption(text, sizeof(text), s, now_ms, down_s);
-		put_number(o, "down_s", down_s);
-	}
+	if (interrupts_services(s, loss, out))
+		qd_text_add(text, sizeof(text), "; services interrupted");
 	add_reservation(text, sizeof(text), s, loss, out);
 	if (loss == LOSS_NETWORK && s->shared_interface[0])
 		qd_text_add(
@@ -1358,7 +1331,7 @@ static enum harm put_loss(struct out *o, const struct status_snapshot *s, enum l
 			       out.node ? status_node_name(s, out.node, name) : things[loss],
 			       out.node && out.node == s->master ? " (master)" : "");
 		put_text(o, "what", text, sizeof(text));
-		put_result(o, s, loss, &out, now_ms);
+		put_result(o, s, loss, &out);
 	}
 	put_close(o, '}');
 	return harm;
@@ -1482,7 +1455,7 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 	for (const struct problem_type *type = problem_types; type->name; type++) {
 		if (type->find)
 			type->find(&(struct problem_search){ type, s, now_ms, s->node_id,
-							     put_problem, &array, 0 });
+							     put_problem, &array });
 	}
 	put_close(o, ']');
 }

@@ -11,8 +11,8 @@
 /** Size of a problem's text in bytes, including the NUL. */
 #define PROBLEM_TEXT_LEN 512u
 
-/** A problem is critical if this node is not quorate, if shared data is not protected, or if a timer
- * is going to have a node fenced or reset. */
+/** A problem is critical if this node is not quorate, if shared data is not protected, or if a timeout
+ * threatens a node with fencing or a reset. */
 enum problem_level { WARNING, CRITICAL };
 
 struct problem_search;
@@ -39,8 +39,7 @@ struct problem_search {
 	/* Receives each occurrence. The strings are valid only during the call; `remedy` may be "". */
 	void (*found)(const struct problem_search *f, enum problem_level level, const char *text,
 		      const char *remedy);
-	void *arg;	   /* for `found` */
-	uint64_t timer_ms; /* 0; the finder of a countdown sets the time at which it ends */
+	void *arg; /* for `found` */
 };
 
 #endif

@@ -116,28 +116,29 @@ struct remedy remedy_for_member(const struct status_snapshot *s, const struct st
 	return remedy_for_absence(ABSENCE_MEMBER, name);
 }
 
-struct remedy remedy_for_timer(const struct status_snapshot *s, const struct status_node *node)
+struct remedy remedy_for_timeout(const struct status_snapshot *s, const struct status_node *node)
 {
 	const char *duration = s->maintenance_s ? "DURATION" : "30m";
-	char name[STATUS_NAME_LEN], peer[STATUS_NAME_LEN];
+	char name[STATUS_NAME_LEN], where[STATUS_NAME_LEN] = "a node that has the disk";
 
 	(void)status_node_name(s, node->id, name);
-	(void)status_node_name(s, node->timer.by, peer);
-	switch (node->timer.kind) {
-	case STATUS_TIMER_PATH:
+	if (node->id != s->node_id)
+		(void)status_node_name(s, s->node_id, where);
+	switch (node->timeout) {
+	case STATUS_TIMEOUT_PATH:
 		return remedy_of("restore the path of %s to the disk; to gain time, run "
 				 "'qdisk-tool maintenance %s' on %s",
-				 name, duration, peer);
-	case STATUS_TIMER_DAEMON:
+				 name, duration, where);
+	case STATUS_TIMEOUT_DAEMON:
 		return remedy_of("run 'systemctl restart qdiskd' on %s; to gain time, run "
 				 "'qdisk-tool maintenance %s' on %s",
-				 name, duration, peer);
-	case STATUS_TIMER_WINDOW:
+				 name, duration, where);
+	case STATUS_TIMEOUT_WINDOW:
 		return remedy_of("bring %s back into the cluster; to gain time, run "
 				 "'qdisk-tool maintenance %s' on %s",
-				 name, duration, peer);
-	case STATUS_TIMER_SELF_FENCE:
-	case STATUS_TIMER_NONE:
+				 name, duration, where);
+	case STATUS_TIMEOUT_SELF_FENCE:
+	case STATUS_TIMEOUT_NONE:
 		break;
 	}
 	return remedy_of("restore this node's path to the disk now; no command can safely postpone "

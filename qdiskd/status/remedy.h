@@ -32,8 +32,8 @@ struct remedy remedy_for_votes(const struct status_snapshot *s, qd_mask working,
 /** Return what to do about a corosync member that is not active on the quorum disk. */
 struct remedy remedy_for_member(const struct status_snapshot *s, const struct status_node *node);
 
-/** Return how to stop or postpone the timer of `node`. */
-struct remedy remedy_for_timer(const struct status_snapshot *s, const struct status_node *node);
+/** Return how to stop or postpone the timeout of `node`. */
+struct remedy remedy_for_timeout(const struct status_snapshot *s, const struct status_node *node);
 
 /** Return what to do about a vote that is withdrawn or has expired. The text is static. It is empty
  * if the reason is temporary, or if the reason's own text includes the remedy. */

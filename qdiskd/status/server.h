@@ -59,17 +59,13 @@ struct status_fencing {
 /** A peer that has missed more heartbeats may have just died, although it is still listed as up. */
 #define STATUS_MISSED_MAX 2u
 
-/** A timer that will have a node fenced, reset or evicted, unless something changes. */
-struct status_timer {
-	enum status_timer_kind {
-		STATUS_TIMER_NONE,
-		STATUS_TIMER_PATH,	 /* the node stays without the disk for path_timeout */
-		STATUS_TIMER_DAEMON,	 /* its corosync runs, but its qdiskd is silent */
-		STATUS_TIMER_WINDOW,	 /* it has failed, and the maintenance window ends */
-		STATUS_TIMER_SELF_FENCE, /* io_timeout or the watchdog; only for this node */
-	} kind;
-	uint32_t by;	 /* a node on which a maintenance window would postpone it; 0 if none */
-	uint64_t due_ms; /* when it expires */
+/** A timeout that will have a node fenced, reset or evicted, unless something changes. */
+enum status_timeout {
+	STATUS_TIMEOUT_NONE,
+	STATUS_TIMEOUT_PATH,	   /* the node stays without the disk for path_timeout */
+	STATUS_TIMEOUT_DAEMON,	   /* its corosync runs, but its qdiskd is silent */
+	STATUS_TIMEOUT_WINDOW,	   /* it has failed, and the maintenance window ends */
+	STATUS_TIMEOUT_SELF_FENCE, /* io_timeout or the watchdog; only for this node */
 };
 
 /** The status of one configured node. */
@@ -86,7 +82,7 @@ struct status_node {
 	uint32_t score, score_max; /* as recorded in its status block */
 	uint64_t since_ms;	   /* when `state` or `up` last changed */
 	struct status_fencing fencing;
-	struct status_timer timer;
+	enum status_timeout timeout;
 	char device[STATUS_REASON_LEN]; /* how one of its fence devices fails; "" if none does */
 	bool reported_off;	   /* that device reports the node as off although it is running */
 	bool degraded;		   /* other devices can still fence the node */
@@ -159,7 +155,7 @@ struct status_snapshot {
 	uint32_t master; /* node ID; 0 if there is no master */
 	qd_mask visible, initializing, quorate_set;
 	struct qd_timings timings;
-	struct check_delays delays;
+	uint64_t path_timeout_ms; /* UINT64_MAX means never */
 
 	enum qd_vote vote;	    /* never QD_VOTE_NONE */
 	uint32_t votes;		    /* the quorum device's votes */

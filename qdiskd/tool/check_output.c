@@ -40,6 +40,8 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 		  p->device_timeout_ms },
 		{ "sync_timeout", "quorum.device.sync_timeout, covers an election",
 		  p->sync_timeout_ms },
+		{ "vote_lifetime", "a member whose qdiskd is silent may be fenced",
+		  qd_vote_lifetime_ms(p) },
 		{ "vote_expiry_wait", "how long a timed-out node's vote may count",
 		  qd_vote_expiry_wait_ms(p) },
 	};
@@ -60,8 +62,6 @@ static void show_timeouts(const struct qd_params *p, FILE *out)
 void tool_check_show(const struct check_inputs *inputs, const struct check_report *report,
 		     bool verbose, FILE *out)
 {
-	char chart[CHECK_CHART_BYTES];
-
 	for (unsigned i = 0; i < report->count; i++)
 		show_finding(&report->finding[i], out);
 	(void)fprintf(out, "%u error%s, %u warning%s\n", report->errors,
@@ -76,8 +76,6 @@ void tool_check_show(const struct check_inputs *inputs, const struct check_repor
 		return;
 	(void)fputc('\n', out);
 	show_timeouts(inputs->params, out);
-	check_timing_chart(inputs->params, "", chart);
-	(void)fprintf(out, "\n%s", chart);
 }
 
 /* ---- JSON ---- */

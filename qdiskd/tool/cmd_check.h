@@ -106,7 +106,7 @@ void tool_path_timeouts(const char *sys, dev_t rdev, struct disk_report_paths *r
 
 /* ---- Output ---- */
 
-/** Print the findings and a summary as text. With `verbose`, add the timeouts and their chart. */
+/** Print the findings and a summary as text. With `verbose`, add the timeouts. */
 void tool_check_show(const struct check_inputs *inputs, const struct check_report *report,
 		     bool verbose, FILE *out);
 

@@ -237,15 +237,6 @@ static void show_nodes(const struct screen *s, json_object *r)
 
 /* ---- Effect of each possible failure ---- */
 
-static const char *losses_title(json_object *all)
-{
-	for (size_t i = 0; i < reply_count(all); i++) {
-		if (reply_number(json_object_array_get_idx(all, i), "down_s"))
-			return "IF THIS FAILS NOW (add the time to fence, and to stop and start services)";
-	}
-	return "IF THIS FAILS NOW";
-}
-
 static void show_losses(const struct screen *s, json_object *all)
 {
 	unsigned column = s->width < 2 * SCREEN_WIDTH_MIN ? 2 : 18;
@@ -259,7 +250,7 @@ static void show_losses(const struct screen *s, json_object *all)
 		if (!any) {
 			(void)fputc('\n', s->out);
 			screen_color(s, SCREEN_DIM);
-			screen_wrap(s, 0, 0, losses_title(all));
+			screen_wrap(s, 0, 0, "IF THIS FAILS NOW");
 			screen_color(s, SCREEN_PLAIN);
 		}
 		any = true;

@@ -23,10 +23,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no quorum. Run 'qdisk-tool status'."
       - alert: NodeAboutToBeFenced
-        expr: ha_cluster_qdisk_problem{problem="countdown"} == 1
+        expr: ha_cluster_qdisk_problem{problem="timeout"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} reports that a timer is going to have a node fenced or reset. Run 'qdisk-tool status'."
+          summary: "{{ $labels.instance }} reports that a timeout threatens a node with fencing or a reset. Run 'qdisk-tool status'."
       - alert: QuorumAtRisk
         expr: >
           ha_cluster_qdisk_safe == 0 and ha_cluster_qdisk_quorate == 1
@@ -36,7 +36,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports that the cluster may not survive the next failure. Run 'qdisk-tool status'."
       - alert: QuorumDiskProblem
-        expr: ha_cluster_qdisk_problem{problem!~"corosync|countdown|quorum|next-failure|no-recovery"} == 1
+        expr: ha_cluster_qdisk_problem{problem!~"corosync|timeout|quorum|next-failure|no-recovery"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -116,7 +116,7 @@ label_lun() { "$MKQDISK" --overwrite -c "$dev" -l "$lun_name" <<< y > /dev/null;
 good_lun() {
 	label_lun && conf "$dev" && finds 0 no-watchdog && [ "$(jq .ok "$tmp/out")" = true ] &&
 		checked 0 -c "$tmp/conf" && grep -q '^0 errors' "$tmp/out" && ! grep -q '^withdraw_timeout' "$tmp/out" &&
-		checked 0 -v -c "$tmp/conf" && grep -q '^withdraw_timeout' "$tmp/out" && grep -q '^Calculated worst cases' "$tmp/out"
+		checked 0 -v -c "$tmp/conf" && grep -q '^withdraw_timeout' "$tmp/out"
 }
 by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0 no-watchdog; }
 without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 disk-unavailable no-watchdog; }

@@ -54,7 +54,6 @@ static void add_details(struct status_snapshot *s)
 {
 	s->pacemaker.state = SURVEY_RUNNING;
 	s->pacemaker.cluster.nodes = (struct pacemaker_nodes){ .online = 3, .serving = 1 };
-	s->delays.node_ms = 7000;
 	s->has_guests = true;
 	s->node[1].device_ms = 300;
 	s->fence_node = 2;
@@ -123,8 +122,7 @@ int main(int argc, char **argv)
 		add_failures(&snapshot);
 	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0 && !doomed;
 	if (doomed)
-		snapshot.node[1].timer =
-			(struct status_timer){ STATUS_TIMER_PATH, 1, NOW_MS + 26000 };
+		snapshot.node[1].timeout = STATUS_TIMEOUT_PATH;
 	for (;;) {
 		struct pollfd asked = { .fd = status_fd(status), .events = POLLIN };
 

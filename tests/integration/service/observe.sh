@@ -156,7 +156,7 @@ report() {	# SINCE
 # predict FAULT TARGET: print what a node that the fault does not hit expects. This fails unless it
 # expects the loss of the service's node to interrupt the service, which it may take 30 s to learn.
 predict() {
-	local loss answer asked row
+	local loss answer asked row interrupts='(.then // "" | contains("services interrupted"))'
 	loss=$(loss_of "$1")
 	if [ "$kind" = none ] || [[ $loss == none:* ]]; then
 		echo -
@@ -165,9 +165,9 @@ predict() {
 	[ "$loss:$2" != node:1 ] || loss=master
 	asked=$(another_node "$2") row=".if_lost[] | select(.loss == \"$loss\")"
 	if [ "$2" = "$home" ] && [[ $loss == node || $loss == master ]]; then
-		await 135 status_is "$asked" "$row | .down_s > 0 or (.what and (.survives | not))" true >&2 || return 1
+		await 135 status_is "$asked" "$row | $interrupts or (.what and (.survives | not))" true >&2 || return 1
 	fi
-	answer=$(qdisk_status "$asked" "$row | \"\\(.survives) \\(.node == $2 and .down_s == null)\"")
+	answer=$(qdisk_status "$asked" "$row | \"\\(.survives) \\(.node == $2 and ($interrupts | not))\"")
 	case $answer in
 	'true true') echo undisturbed ;;
 	'true false') echo survives ;;

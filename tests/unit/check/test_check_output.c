@@ -49,26 +49,3 @@ TEST(timeouts_are_shown_for_a_node_that_is_never_evicted, good)
 	params.path_timeout_ms = UINT64_MAX;
 	show(VERBOSE);
 }
-
-TEST(timing_chart_fits_its_buffer_for_extreme_timings)
-{
-	static const uint32_t intervals[] = { QD_INTERVAL_MS_MIN, 1000, QD_INTERVAL_MS_MAX };
-	static const uint32_t cycles[] = { QD_TKO_MIN, 50, QD_CYCLES_MAX };
-	char text[CHECK_CHART_BYTES];
-
-	for (unsigned i = 0; i < 3; i++) {
-		for (unsigned k = 0; k < 3; k++) {
-			struct qd_params p = { .timings = { .interval_ms = intervals[i],
-							    .tko = cycles[k],
-							    .master_wait = cycles[k],
-							    .tko_up = 2,
-							    .upgrade_wait = 2 },
-					       .token_ms = 30 };
-
-			check_timing_chart(&p, "# ", text);
-			assert_int_equal(strncmp(text, "# Calculated worst cases", 24), 0);
-			has(text, "# disk I/O hangs");
-			has(text, "the node is declared dead and fenced\n");
-		}
-	}
-}

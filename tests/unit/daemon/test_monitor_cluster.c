@@ -120,14 +120,11 @@ TEST(all_problems_of_the_largest_cluster_are_tracked, setup)
 	is(d.cluster_monitor.count, 2 * QD_NODE_MAX);
 }
 
-TEST(countdown_is_logged_as_an_error_and_again_only_if_its_end_moves, setup)
+TEST(timeout_is_logged_once_as_an_error, setup)
 {
-	d.snapshot.node[1].timer =
-		(struct status_timer){ STATUS_TIMER_PATH, 1, 1000 * (now_s + 150) };
+	d.snapshot.node[1].timeout = STATUS_TIMEOUT_PATH;
 	expect(100, "-/2 ");
 	is(last_level, LOG_ERR);
-	d.snapshot.node[1].timer.due_ms += 1800000;
-	expect(100, "-/2 ");
 }
 
 /* ---- What the daemons exchange ---- */
@@ -155,29 +152,12 @@ TEST(reason_of_a_window_is_learned_passed_on_and_forgotten_with_its_order, conne
 	d.engine.state.maintenance.order = 4;
 	received[1] = (struct cs_values){ .window_order = 4, .window_reason = "firmware" };
 	received[2] = (struct cs_values){ .window_order = 3, .window_reason = "older" };
-	values_check(&d, 0);
+	values_check(&d);
 	assert_string_equal(d.snapshot.maintenance_reason, "firmware");
-	values_check(&d, 0);
+	values_check(&d);
 	assert_string_equal(sent.window_reason, "firmware");
 	is(sent.window_order, 4);
 	d.engine.state.maintenance.order = 5;
-	values_check(&d, 0);
+	values_check(&d);
 	assert_string_equal(d.snapshot.maintenance_reason, "");
-}
-
-TEST(node_learns_the_earliest_countdown_that_a_member_has_for_it, connected)
-{
-	const struct status_timer *timer = &d.cluster_monitor.own_timer;
-
-	d.snapshot.node[1].timer = (struct status_timer){ STATUS_TIMER_PATH, 1, 61000 };
-	d.snapshot.node[2].timer = (struct status_timer){ STATUS_TIMER_PATH, 1, 31000 };
-	values_check(&d, 1000);
-	is(timer->kind, STATUS_TIMER_NONE);
-	received[1].countdown[0] = sent.countdown[1];
-	received[2].countdown[0] = sent.countdown[2];
-	values_check(&d, 5000);
-	is(timer->kind, STATUS_TIMER_PATH), is(timer->due_ms, 35000);
-	d.cs_state.members = 3;
-	values_check(&d, 5000);
-	is(timer->due_ms, 65000);
 }

@@ -125,14 +125,14 @@ TEST(stored_cib_tells_whether_a_stopped_pacemaker_would_fence, setup)
 	is(survey.would_fence, true);
 }
 
-TEST(survey_tells_the_two_kinds_of_fence_delay_apart, setup)
+TEST(survey_reports_only_the_delay_of_a_device, setup)
 {
 	cib_write(NVPAIR("priority-fencing-delay", "15s"), "");
 	take(0, "", "");
-	is(survey.priority_delayed, true), is(survey.device_delayed, false);
+	is(survey.device_delayed, false);
 	cib_write("", DEVICE("a", "fence_test", NVPAIR("pcmk_delay_base", "5s")));
 	take(0, "", "");
-	is(survey.priority_delayed, false), is(survey.device_delayed, true);
+	is(survey.device_delayed, true);
 }
 
 TEST(survey_notices_missing_devices_and_failed_monitors, setup)

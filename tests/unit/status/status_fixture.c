@@ -25,7 +25,7 @@ void snapshot_fill(struct status_snapshot *s)
 		.visible = 5,
 		.initializing = 2,
 		.quorate_set = 5,
-		.delays = { .path_ms = 150000 },
+		.path_timeout_ms = 150000,
 		.timings = { .interval_ms = 200,
 			     .tko = 8,
 			     .tko_up = 2,

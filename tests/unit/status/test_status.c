@@ -46,7 +46,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		" (3 needed)\"},{\"loss\":\"network\",\"survives\":true,\"what\":\"network\","
 		"\"then\":\"n1 or n3 keeps quorum with 3 of 5 votes\"},"
 		"{\"loss\":\"path\",\"survives\":true,\"what\":\"one node's disk\","
-		"\"then\":\"that node loses quorum, and is evicted after 150 s\"}],\"safe\":false,"
+		"\"then\":\"that node loses quorum, and is evicted after path_timeout\"}],\"safe\":false,"
 		"\"verdict\":\"would NOT survive the next failure.\","
 		"\"problems\":[{\"level\":\"warning\",\"name\":\"next-failure\","
 		"\"text\":\"the cluster would lose quorum if the quorum disk failed now\","
@@ -166,7 +166,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		s->node[i].fencing.state = STATUS_FENCING_RUNS;
 		s->node[i].waiting = false;
 		s->node[i].stepped_down = true;
-		s->node[i].timer.kind = STATUS_TIMER_SELF_FENCE;
+		s->node[i].timeout = STATUS_TIMEOUT_SELF_FENCE;
 		s->node[i].fencing.has_device = true;
 		LONGEST(s->node[i].name);
 		LONGEST(s->node[i].fencing.by);

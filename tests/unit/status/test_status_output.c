@@ -79,7 +79,7 @@ CASE(changed_configuration_is_reported, NULL, lacks(with_files(false, INT64_MAX)
 TEST(metrics_have_the_values_of_the_status, setup)
 {
 	snapshot_fences();
-	snapshot.node[1].timer = (struct status_timer){ STATUS_TIMER_PATH, 1, NOW_MS + 26000 };
+	snapshot.node[1].timeout = STATUS_TIMEOUT_PATH;
 	snapshot.read_times.power[9] = 3;
 	snapshot.read_times.power[12] = 4;
 	snapshot.read_times.sum_us = 15000;

@@ -78,7 +78,7 @@ TEST(status_of_a_healthy_cluster_is_one_screen_without_warnings, setup)
 		"n2                n1 keeps quorum with 2 of 3 votes\n"
 		"quorum disk       n1 and n2 keep quorum with 2 of 3 votes\n"
 		"network           n1 or n2 keeps quorum with 2 of 3 votes\n"
-		"one node's disk   that node keeps quorum, and is evicted after 150 s\n");
+		"one node's disk   that node keeps quorum, and is evicted after path_timeout\n");
 }
 
 TEST(status_shows_the_effect_of_the_next_failure, setup)
@@ -470,16 +470,18 @@ TEST(node_that_shuts_down_is_not_in_standby, setup)
 	assert_does_not_show("standby");
 }
 
-TEST(countdown_names_the_command_and_is_not_hidden_by_a_window, setup)
+TEST(timeout_names_the_command_and_is_not_hidden_by_a_window, setup)
 {
 	two_nodes();
 	snapshot.fences = true;
-	snapshot.node[0].timer = (struct status_timer){ STATUS_TIMER_PATH, 2, NOW_MS + 26000 };
-	assert_shows("  ! n1 will be fenced in 26.0 s, because it has lost the quorum disk");
-	assert_shows("run 'qdisk-tool maintenance 30m' on n2\n");
+	snapshot.node[1].timeout = snapshot.node[0].timeout = STATUS_TIMEOUT_PATH;
+	assert_shows(
+		"  ! n1 may be fenced after path_timeout, because it has lost the quorum disk");
+	assert_shows("  ! n2 will be fenced after path_timeout, because");
+	assert_shows("run 'qdisk-tool maintenance 30m' on n1\n");
 	snapshot.maintenance_s = 10;
 	strcpy(snapshot.maintenance_reason, "new switch");
-	assert_shows("  ! n1 will be fenced in");
+	assert_shows("  ! n2 will be fenced after path_timeout, but not during the maintenance");
 	assert_shows("Reason: new switch\n");
 }
 
@@ -506,6 +508,7 @@ CASE(status_names_a_removed_node_that_writes_to_the_disk, setup, two_nodes(),
 TEST(line_is_not_wrapped_between_a_number_and_its_unit, setup)
 {
 	two_nodes();
+	strcpy(snapshot.check_error, "a stall lasts 150 s");
 	for (unsigned width = 40; width <= 80; width++) {
 		has(screen(width, false), "150 s\n");
 		lacks(shown, "150\n");

@@ -372,9 +372,7 @@ static void pair_serves_on_n1(void)
 {
 	ready(2);
 	cluster->nodes.serving = N1;
-	snapshot.delays = (struct check_delays){
-		.node_ms = 6600, .partition_ms = 7800, .race_ms = 6500, .path_ms = UINT64_MAX
-	};
+	snapshot.path_timeout_ms = UINT64_MAX;
 }
 
 static void pair_on_one_interface(void)
@@ -384,20 +382,16 @@ static void pair_on_one_interface(void)
 }
 
 CASE(only_failures_that_hit_a_service_interrupt_it, pair_serves_on_n1, expect(SURVIVES, ALL),
-     has(reply, "\"n2 keeps quorum with 2 of 3 votes; services down about 7 s\""),
+     has(reply, "\"n2 keeps quorum with 2 of 3 votes; services interrupted\""),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes\""),
-     has(reply, "\"n1 or n2 keeps quorum with 2 of 3 votes; services down about 8 s\""))
+     has(reply, "\"n1 or n2 keeps quorum with 2 of 3 votes; services interrupted\""))
 CASE(node_with_a_service_is_the_worst_to_lose, trio, cluster->nodes.serving = N3,
-     snapshot.delays.node_ms = 7000, expect(SURVIVES, ALL),
-     has(reply, "\"n1 and n2 keep quorum with 4 of 5 votes; services down about 7 s\""))
+     expect(SURVIVES, ALL),
+     has(reply, "\"n1 and n2 keep quorum with 4 of 5 votes; services interrupted\""))
 CASE(idle_peer_interrupts_the_services_of_a_node_without_the_disk, pair_serves_on_n1,
      disk_fails_for_all(), cluster->freezes = false, expect("would INTERRUPT ALL SERVICES", ALL),
-     has(reply,
-	 "\"n1 " PAUSE
-	 ", and ALL SERVICES STOP (no-quorum-policy is not freeze); services down about 14 s\""))
-CASE(slow_disk_leaves_only_a_minimum, pair_serves_on_n1, snapshot.latencies.write.p99_us = 900000,
-     expect(SURVIVES, ALL), has(reply, "down at least 7 s (the disk is slow)"),
-     lacks(reply, "about 7 s"))
+     has(reply, "\"n1 " PAUSE
+		", and ALL SERVICES STOP (no-quorum-policy is not freeze); services interrupted\""))
 CASE(very_slow_disk_may_interrupt_quorum, pair_serves_on_n1,
      snapshot.latencies.write.p99_us = 300000, expect(SURVIVES, ALL), lacks(reply, "may interrupt"),
      snapshot.latencies.write.p99_us = 900000, expect(SURVIVES, ALL),
@@ -405,7 +399,7 @@ CASE(very_slow_disk_may_interrupt_quorum, pair_serves_on_n1,
      has(reply, "\"n1 and n2 keep quorum with 2 of 3 votes\""))
 CASE(peer_without_the_disk_takes_over_after_fencing, pair_serves_on_n1,
      snapshot.corosync.disk_failed = N2, expect(SURVIVES, ALL),
-     has(reply, "\"n2 " PAUSE "; services down about 14 s\""),
+     has(reply, "\"n2 " PAUSE "; services interrupted\""),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes\""),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes, n2 loses it\""))
 CASE(peer_without_the_disk_needs_outage_mode_to_take_over, pair_serves_on_n1,
@@ -437,8 +431,7 @@ TEST(usual_request_on_a_slow_disk_does_not_hang, pair_serves_on_n1)
 }
 
 CASE(election_suspends_the_verdict, pair_serves_on_n1, snapshot.master = 0,
-     expect("cannot be assessed: a master is being elected", ALL),
-     has(reply, "down at least 7 s (there is no master yet)"))
+     expect("cannot be assessed: a master is being elected", ALL))
 CASE(missing_result_of_the_check_suspends_the_verdict, pair,
      snapshot.check_missing = "it has not run", expect("cannot be assessed: it has not run", ALL))
 CASE(error_of_the_check_suspends_the_verdict, pair,
@@ -448,22 +441,16 @@ CASE(error_of_the_check_suspends_the_verdict, pair,
      expect("cannot be assessed", ALL), lacks(reply, "quorum is ignored"))
 CASE(node_without_the_disk_is_fenced_only_with_a_path_timeout, pair_serves_on_n1,
      expect(SURVIVES, ALL), has(reply, "that node keeps quorum, and is not fenced"),
-     snapshot.delays.path_ms = 150000, expect(SURVIVES, ALL),
-     has(reply, "that node keeps quorum, and is fenced after 150 s"))
+     snapshot.path_timeout_ms = 150000, expect(SURVIVES, ALL),
+     has(reply, "that node keeps quorum, and is fenced after path_timeout"))
 CASE(node_without_the_disk_is_not_fenced_during_a_window, pair_serves_on_n1,
-     snapshot.delays.path_ms = 150000, snapshot.maintenance_s = 600, expect(SURVIVES, ALL),
+     snapshot.path_timeout_ms = 150000, snapshot.maintenance_s = 600, expect(SURVIVES, ALL),
      has(reply, "that node keeps quorum, and is not fenced"))
 CASE(disk_on_the_interface_of_corosync_fails_with_the_network, pair_on_one_interface,
      expect(SURVIVES, ALL),
-     has(reply, "n1 or n2 " PAUSE "; services down about 15 s; the quorum disk uses eth0 too\""),
+     has(reply, "n1 or n2 " PAUSE "; services interrupted; the quorum disk uses eth0 too\""),
      snapshot.outage.possible = false, expect(SURVIVES, ALL),
      has(reply, "except that of the switch"), has(reply, "so BOTH LOSE QUORUM if the switch fails"))
-CASE(delay_of_a_device_makes_the_interruption_a_minimum, pair_serves_on_n1,
-     snapshot.pacemaker.device_delayed = true, expect(SURVIVES, ALL),
-     has(reply, "down at least 7 s (Pacemaker has a fence delay)"))
-CASE(priority_delay_makes_the_interruption_a_minimum, pair_serves_on_n1,
-     snapshot.pacemaker.priority_delayed = true, expect(SURVIVES, ALL),
-     has(reply, "down at least 7 s (Pacemaker has a fence delay)"))
 CASE(fence_delay_endangers_only_a_race, pair_serves_on_n1, snapshot.pacemaker.device_delayed = true,
      expect(SURVIVES, ALL), disk_fails_for_all(), expect(FAILS, "master node disk "),
      has(reply, "may get both nodes fenced"), has(reply, "remove the delay"))

@@ -137,24 +137,24 @@ unconfirmed_by() {
 		refute grep -q "The maintenance window has" "$output"
 }
 
-# counts_down NODE REGEX: succeed if check_qdisk is critical on the node, and if it and the log both
-# show this countdown.
-counts_down() {
+# is_critical NODE REGEX: succeed if check_qdisk is critical on the node, and if it and the log both
+# show this problem.
+is_critical() {
 	node_exec "$1" "$RIG_BUILD/check_qdisk" > "$RIG_ST/told" || :
 	grep -qE "^QDISK CRITICAL - .*$2" "$RIG_ST/told" && grep -qE "$2" "$RIG_ST/n$1/qdiskd.out" &&
 		diag "n$1: $(cat "$RIG_ST/told")"
 }
 
 # First the daemon and then the whole node fails during a window.
-failed_node_has_a_countdown_until_the_window_ends() {
+failed_node_is_reported_until_the_window_ends() {
 	local m other
 	m=$(a_master)
 	other=$(others "$m")
 	node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance 10m > "$RIG_ST/output"
 	qdiskd_kill "$other"
-	await 90 counts_down "$m" "n$other will be fenced in (9|10) min.*its qdiskd has stopped"
+	await 90 is_critical "$m" "n$other will be fenced after vote_lifetime, but not during.*its qdiskd has stopped"
 	node_power_cut "$other"
-	await 90 quietly status_contains "$m" "it has failed and the maintenance window ends then"
+	await 90 quietly status_contains "$m" "after the maintenance window, because it has failed"
 	await 90 quietly node_exec "$m" "$RIG_BUILD/qdisk-tool" maintenance end
 	await 90 fenced_once "$other" "$since"
 	await 30 log_contains "$m" "problem no longer reported: n$other will be fenced"
@@ -178,20 +178,20 @@ link_that_is_down_is_reported() {
 
 # Node 1 is a corosync member without the disk, so no command passes in either direction.
 maintenance_fails_unless_every_member_confirms() {
-	local before other n
+	local before other
 	cluster_restore
 	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 30m > "$RIG_ST/output"
 	before=$(log_count 1 "$REJOINING")
 	lun_path 1 err
 	await 180 log_grown 1 "$REJOINING" "$before"
-	for n in 1 2; do await 60 counts_down "$n" "n1 will be fenced in (29|30) min.*'qdisk-tool maintenance DURATION' on n2"; done
+	await 60 is_critical 1 "n1 may be fenced after path_timeout.*on a node that has the disk"
+	await 60 is_critical 2 "n1 will be fenced after path_timeout.*'qdisk-tool maintenance DURATION' on n2"
 	unconfirmed_by 2 1 1h &
 	other=$!
 	unconfirmed_by 1 2 end
 	wait "$other"
 	status_is 1 .maintenance_s 0
 	status_is 2 '.maintenance_s > 1800' true
-	await 60 counts_down 1 "n1 will be fenced in (5. min|60 min|1 h)" # although n1 knows of no window
 	lun_path 1 ok
 	cluster_restore
 	await 90 quietly node_exec 2 "$RIG_BUILD/qdisk-tool" maintenance end
@@ -205,7 +205,7 @@ scenario maintenance_is_announced_once
 scenario peers_report_member_that_is_missing_from_the_disk
 scenario status_reports_failing_disk_with_its_error
 scenario maintenance_fails_unless_every_member_confirms
-scenario failed_node_has_a_countdown_until_the_window_ends
+scenario failed_node_is_reported_until_the_window_ends
 scenario link_that_is_down_is_reported
 scenario logged_command_resolves_failed_fencing
 scenario waiting_startup_logs_its_maximum_wait

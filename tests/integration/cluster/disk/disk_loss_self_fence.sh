@@ -64,7 +64,7 @@ partition_that_needs_disk_vote_self_fences_in_disk_outage() {
 	since=$(rig_now)
 	lun_all hang
 	for n in 1 2; do await $((3 * RIG_VOTE_EXPIRY_S)) node_died "$n" "$since" reboot; done
-	log_contains 1 "n1 will reset itself in"
+	log_contains 1 "n1 may reset itself after"
 	lun_all ok
 }
 
@@ -77,7 +77,8 @@ paranoid_reboots_while_the_io_hangs() {
 	# The other nodes acknowledge its liveness, so the node survives until path_timeout expires.
 	await $((3 * (PATH_MS / 1000 + RIG_VOTE_EXPIRY_S))) node_died 3 "$since" reboot
 	log_contains 3 "Failed to send a heartbeat in time - REBOOTING"
-	for n in 1 3; do log_contains $n "n3 will be evicted, and then reset itself, in"; done
+	log_contains 1 "n3 will be evicted, and then reset itself, after path_timeout"
+	log_contains 3 "n3 may be evicted, and then reset itself, after path_timeout"
 	lun_all ok
 	conf_write
 	cluster_restore
