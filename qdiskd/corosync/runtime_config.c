@@ -48,7 +48,7 @@ static int number_get(struct cmap_reader *r, const char *key, uint32_t *ret_valu
 	cmap_value_types_t type = CMAP_VALUETYPE_BINARY;
 	uint8_t bytes[8] = { 0 };
 	size_t len = sizeof(bytes);
-	uint64_t value;
+	uint64_t value = 0;
 	int rc = CS_CALL(r->cmap->call, cmap_get(r->cmap->handle, key, bytes, &len, &type));
 
 	if (rc == CS_ERR_NOT_EXIST)
