@@ -14,8 +14,8 @@ bool fence_agent_powers_off(struct fence_session *s, const char *agent)
 	       fence_agent_effect(s, agent, "") == FENCE_EFFECT_POWER;
 }
 
-static bool has_power_fencing(struct fence_session *s, const struct cib *cib,
-			      const struct cib_node *node)
+bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
+				 const struct cib_node *node)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
 		if (cib_device_is_used(cib, d, node) && fence_agent_powers_off(s, d->agent))
@@ -45,7 +45,7 @@ bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, 
 	for_each_node (id, nodes) {
 		const struct cib_node *node = cib_node_find(cib, id, "");
 
-		if (!node || !has_power_fencing(s, cib, node))
+		if (!node || !fence_node_has_power_device(s, cib, node))
 			return false;
 	}
 	return true;

@@ -347,6 +347,10 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 /** Return true if the agent turns a node off without the help of that node or of shared storage. */
 bool fence_agent_powers_off(struct fence_session *s, const char *agent);
 
+/** Return true if Pacemaker uses a device for this node that turns it off. */
+bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
+				 const struct cib_node *node);
+
 /** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
  * has none that may leave a node running. The agents are run to read their metadata. */
 bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes);

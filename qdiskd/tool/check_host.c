@@ -246,6 +246,27 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 			"Pacemaker's no-quorum-policy is not freeze, so a brief loss of quorum, as when qdiskd restarts on the last running node, interrupts the services");
 }
 
+/* Outage mode needs power fencing for every node, which a node that was added later may lack. */
+static void outage_fencing_check(const struct cib *cib, const struct check_inputs *inputs,
+				 struct check_report *report)
+{
+	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
+	struct fence_session *s = fence_session_new(&task, NULL, message_ignore, NULL);
+
+	for_each_node (id, s ? inputs->params->nodes : 0) {
+		const struct cib_node *node = cib_node_find(cib, id, "");
+
+		if (node && !qd_config_fences_with_methods(inputs->config, id) &&
+		    !fence_node_has_power_device(s, cib, node))
+			check_add_finding(
+				report, QD_SEV_ERROR, "outage-fencing",
+				"configure power fencing for that node, or set outage_mode to 0",
+				"outage mode is on, but Pacemaker has no fence device that is known to turn %.64s off",
+				node->name);
+	}
+	fence_session_free(s);
+}
+
 const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report)
 {
 	static struct cib cib; /* large */
@@ -268,6 +289,8 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 	inputs->stonith_off = cib.fencing_disabled;
 	policy_check(&cib, inputs->params, report);
 	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);
+	if (inputs->params->outage_mode && !inputs->stonith_off && !inputs->fence_none)
+		outage_fencing_check(&cib, inputs, report);
 	return &cib;
 }
 

@@ -17,6 +17,26 @@ cluster_starts_with_ordinary_devices() {
 	await 90 status_is 1 .safe true
 }
 
+# n3 is like a node that was added later: it has no device, and then one that cannot reboot it.
+node_without_power_fencing_is_reported_in_outage_mode() {
+	local n
+	sed 's|s/fence_rig/fence_switch/;|& s,<action name="reboot"/>,,;|' "$RIG_DIR/fence_switch" > "$RIG_ST/fence_port"
+	for n in 1 2 3; do node_exec $n install -m 755 "$RIG_ST/fence_port" /usr/sbin; done
+	node_exec 1 cibadmin --delete --xml-text '<primitive id="pdu3"/>'
+	await 90 reports "fence device.* n3"
+	node_exec 1 cibadmin --create --scope resources --xml-text "$(pdu_device port3 3 | sed s/fence_switch/fence_port/)"
+	await 90 status_is 1 'any(.problems[]; .name == "no-recovery")' false
+	await 30 cib_file_has 1 port3
+	refute tool 1 check
+	output_has outage-fencing
+	await 90 reports "outage mode is on, but .* turn n3 off"
+	node_exec 1 cibadmin --delete --xml-text '<primitive id="port3"/>'
+	node_exec 1 cibadmin --create --scope resources --xml-text "$(pdu_device pdu3 3)"
+	pacemaker_settles 1
+	await 90 status_is 1 .safe true
+}
+reports() { status_is 1 "(.safe | not) and any(.problems[]; .text | test(\"$1\"))" true; }
+
 # The device holds the request, so that the next scenario finds it pending.
 member_with_hung_qdiskd_is_reported_to_the_fencer() {
 	switch_log_clear
@@ -110,6 +130,7 @@ master_does_not_repeat_the_fencing_when_its_pacemaker_starts() {
 fencer_rig_start 3 "allow_kill: 0;outage_mode: 1"
 for n in 1 2 3; do pdu_device pdu$n $n; done | pacemaker_configure stonith-timeout=120s
 scenario cluster_starts_with_ordinary_devices
+scenario node_without_power_fencing_is_reported_in_outage_mode
 scenario member_with_hung_qdiskd_is_reported_to_the_fencer
 scenario no_device_is_queried_while_a_fencing_is_pending
 scenario member_with_hung_qdiskd_is_fenced_once
