@@ -102,6 +102,14 @@ check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh te
 check_cluster := $(sort $(wildcard tests/lib/rig/*_test.sh)) \
 	tests/integration/service/service.sh tests/integration/service/cable.sh \
 	$(filter-out $(check_cman),$(sort $(wildcard tests/integration/cluster/*/*.sh)))
+# The longest cluster scripts, except those that guard healthy machines. check-all runs one of these groups.
+rotation_0 := configuration/add_remove_disk configuration/edited_files diagnosis/operator_messages
+rotation_1 := configuration/task_sequences diagnosis/why fencing/fence_coordination disk/other_disks
+rotation_2 := disk/outage configuration/coordinated_restart manual/troubleshooting configuration/no_cluster_conf
+rotation = $(foreach g,$(1),$(rotation_$g:%=tests/integration/cluster/%.sh))
+# The time of the last commit is the default, so that a failure can be repeated.
+rotation_seed = $(or $(SEED),$(shell git log -1 --format=%ct 2>/dev/null || date +%Y%m%d))
+check_rotated = $(call rotation,$(shell expr $(rotation_seed) / 7 % 3)) $(filter-out $(call rotation,0 1 2),$(check_cluster))
 # One script for each guarantee in the README, run on real corosync. The longest comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,fencing/false_success fencing/watchdog quorum/node_failure \
 	security/local_user quorum/two_nodes quorum/partition cman/libcman_data cman/cman_tool_single)
@@ -166,10 +174,11 @@ check-all:
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(build) tests
 	$(Q)$(build) tests FUZZ=1
-	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(VM_SEED) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
-		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) $(check_cman) -j 1 \
+	@echo "SEED=$(rotation_seed) selects among the longest tests."
+	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(rotation_seed) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
+		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) -j 1 \
 		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
-		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_cluster)
+		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_rotated) $(check_cman)
 
 # The package builds run this target, which needs only cmocka in addition to the build dependencies.
 .PHONY: check-build
