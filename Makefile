@@ -101,7 +101,7 @@ cman_tool_main := cman-shim/cman_tool/main.c
 fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-fencer-listener qdisk-setup-helper mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-setup qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report qdisk-redact
+scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report qdisk-redact
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -115,7 +115,7 @@ xml_cflags := $(shell $(PKG_CONFIG) --cflags libxml-2.0 2>/dev/null)
 pacemaker_cflags := $(addprefix -isystem ,$(shell $(PKG_CONFIG) --variable=includedir pacemaker-fencing 2>/dev/null))
 libcman_libs = $(call pkg_libs,libvotequorum libquorum libcmap libcfg libcpg libcorosync_common) -lpthread
 # Because of --as-needed, each program depends only on the libraries that it calls.
-libs = $(libcman_libs) $(call pkg_libs,libqb blkid zlib libxml-2.0 json-c libcrypto) -laio
+libs = $(libcman_libs) $(call pkg_libs,libqb blkid zlib libxml-2.0 json-c) -laio
 
 .PHONY: all
 all: $(programs:%=$B/%) $(scripts:%=$B/%) $B/libcman.so.3

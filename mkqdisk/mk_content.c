@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The content check: would labeling destroy anything on the device?
  *
- * qdisk-tool setup and qdisk-tool add-disk label through mkqdisk, so this is the only such check. */
+ * qdisk-tool add-disk and replace-disk label through mkqdisk, so this is the only such check. */
 #include <string.h>
 
 #include "mkqdisk.h"

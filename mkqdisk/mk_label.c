@@ -55,7 +55,7 @@ static bool device_free_to_write(const struct mk_options *o, const struct discov
 	return heartbeats == 0 ||
 	       !use_forbids(
 		       o, usage,
-		       "To bring a new or reinstalled node into that cluster, use 'qdisk-tool join'; see qdisk-admin(7), \"NODES\"");
+		       "To bring a new or reinstalled node into that cluster, see qdisk-admin(7), \"NODES\"");
 }
 
 /* No option overrides this check: a quorum disk on such a device allows two quorate partitions. */

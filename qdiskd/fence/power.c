@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Decide whether Pacemaker's fencing always turns a node off. The setup commands then choose
+/* Decide whether Pacemaker's fencing always turns a node off. qdisk-tool add-disk then chooses
  * no-quorum-policy=freeze and outage mode, and "qdisk-tool check" recommends that policy. */
 #include "session.h"
 

@@ -12,7 +12,7 @@ Summary:        Quorum disk for corosync 3
 License:        BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel >= 3.1 libqb-devel
-BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel zlib-devel openssl-devel
+BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel zlib-devel
 BuildRequires:  pacemaker-libs-devel
 # The unit tests need these.
 BuildRequires:  libcmocka-devel util-linux
@@ -123,7 +123,6 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %config(noreplace) %{_sysconfdir}/logrotate.d/qdisk
 %{_unitdir}/qdisk-metrics.service
 %{_unitdir}/qdisk-metrics.timer
-%{_unitdir}/qdisk-relay.service
 %{_unitdir}/qdisk-unfence.service
 %{_unitdir}/qdiskd.service
 %{_sbindir}/fence_qdisk

@@ -12,6 +12,7 @@
 
 #include "disk/discover.h"
 #include "disk/kind.h"
+#include "fence/session.h"
 
 /* ---- XML ---- */
 
@@ -49,6 +50,33 @@ static int xpath(char **args)
 
 /* ---- The quorum disk ---- */
 
+/* Probe the disk. Exit if it cannot be read, or is not a quorum disk. */
+static void label_read(const char *disk, struct discover_probe *ret_probe)
+{
+	int rc = discover_probe(disk, ret_probe);
+
+	if (rc == 0)
+		rc = ret_probe->error;
+	if (rc != 0)
+		helper_fail("%s cannot be read: %s", disk, device_error(-rc));
+	if (ret_probe->corruption != QD_CORRUPT_NONE)
+		helper_fail("%s is not a quorum disk", disk);
+}
+
+/* DISK: print the UUID of the label. Fails without a message for CMAN's label, which has none. */
+static int uuid_print(char **args)
+{
+	char text[DISCOVER_UUID_MAX];
+	struct discover_probe probe;
+
+	label_read(args[0], &probe);
+	if (memcmp(probe.label.uuid, qd_no_uuid, QD_UUID_LEN) == 0)
+		return 1;
+	discover_uuid_text(probe.label.uuid, text);
+	puts(text);
+	return 0;
+}
+
 /* A disk also matches the UUID of a disk that it was labeled to replace. */
 static bool label_has_uuid(const struct qd_label *label, const char *uuid)
 {
@@ -63,26 +91,19 @@ static bool label_has_uuid(const struct qd_label *label, const char *uuid)
 }
 
 /*
- * DISK CLUSTER LABEL UUID: succeed if DISK is the quorum disk with this label and UUID, each of which
+ * DISK LABEL UUID: succeed if DISK is the quorum disk with this label and UUID, each of which
  * may be empty, and qdiskd would accept this kind of device.
  */
 static int is_configured(char **args)
 {
-	const char *disk = args[0], *cluster = args[1], *label = args[2], *uuid = args[3];
+	const char *disk = args[0], *label = args[1], *uuid = args[2];
 	struct discover_probe probe;
 	enum check_kind kind;
-	int rc;
 
-	rc = discover_probe(disk, &probe);
-	if (rc == 0)
-		rc = probe.error;
-	if (rc != 0)
-		helper_fail("%s cannot be read: %s", disk, device_error(-rc));
-	if (probe.corruption != QD_CORRUPT_NONE)
-		helper_fail("%s is not a quorum disk", disk);
+	label_read(disk, &probe);
 	if ((label[0] && !discover_label_matches(probe.label.name, label)) ||
 	    (uuid[0] && !label_has_uuid(&probe.label, uuid)))
-		helper_fail("%s is not the quorum disk of cluster %s", disk, cluster);
+		helper_fail("%s is another quorum disk", disk);
 	kind = device_kind(probe.rdev);
 	if (kind != CHECK_DISK)
 		helper_fail("%s is %s; %s", disk, check_kind_problem(kind),
@@ -110,6 +131,52 @@ static int file_check(char **args)
 	helper_fail("%s", reason);
 }
 
+/* ---- Power fencing ---- */
+
+static void output_print(void *arg, enum fence_msg kind, const char *text)
+{
+	(void)arg;
+	if (kind == FENCE_MSG_OUTPUT)
+		(void)fprintf(stderr, "%s\n", text);
+}
+
+/* Return the session in which agents are run. It lasts until the program exits. */
+static struct fence_session *session_get(void)
+{
+	static struct fence_session *session;
+	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
+
+	if (!session)
+		session = fence_session_new(&task, NULL, output_print, NULL);
+	if (!session)
+		helper_fail("fence agents cannot be run: %m");
+	return session;
+}
+
+/*
+ * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no other kind of
+ * fencing, such as storage fencing or sbd.
+ */
+static int power_fencing(char **args)
+{
+	static struct cib cib; /* large */
+	char error[256] = "";
+	qd_mask nodes = 0;
+
+	if (cib_read(args[0], &cib, error, sizeof(error)) != 0)
+		helper_fail("%s", error);
+	for (char **id = args + 1; *id; id++) {
+		const unsigned long number = strtoul(*id, NULL, 10);
+
+		if (number < 1 || number > QD_NODE_MAX)
+			helper_fail("%s is not a node ID from 1 to %d", *id, QD_NODE_MAX);
+		nodes |= qd_bit((uint32_t)number);
+	}
+	if (!fence_pacemaker_powers_off(session_get(), &cib, nodes))
+		helper_fail("Pacemaker's fencing may leave a node running");
+	return 0;
+}
+
 /* ---- The commands ---- */
 
 static const struct {
@@ -131,18 +198,10 @@ static const struct {
 	{ "device-counted", helper_device_counted, 0, INT_MAX },
 	{ "device-absent", helper_device_absent, 0, 0 },
 	{ "xpath", xpath, 2, 2 },
-	{ "agent-kind", helper_agent_kind, 1, 1 },
-	{ "agent-test", helper_agent_test, 1, 1 },
-	{ "primitive", helper_primitive, 2, 2 },
-	{ "power-fencing", helper_power_fencing, 2, INT_MAX },
-	{ "is-configured", is_configured, 4, 4 },
+	{ "power-fencing", power_fencing, 2, INT_MAX },
+	{ "is-configured", is_configured, 3, 3 },
 	{ "file-check", file_check, 1, 1 },
-	{ "uuid", helper_uuid, 1, 1 },
-	{ "bundle-put", helper_bundle_put, 1, 2 },
-	{ "bundle-get", helper_bundle_get, 1, 2 },
-	{ "bundle-wipe", helper_bundle_wipe, 1, 1 },
-	{ "relay-serve", helper_relay_serve, 0, 0 },
-	{ "relay-call", helper_relay_call, 2, 2 },
+	{ "uuid", uuid_print, 1, 1 },
 	{ "lock", helper_lock, 0, 0 },
 };
 

@@ -42,9 +42,8 @@ int helper_is_setting(char **args);
 /* ---- What qdiskd on this node would make of a corosync.conf (settings.c) ---- */
 
 /**
- * FILE: print "TOKEN TIMEOUT SYNC_TIMEOUT" in milliseconds: the token timeout that corosync derives
- * from the file, and the timeouts of the quorum device that suit it. No other command or script
- * computes these values. Corosync need not be running.
+ * FILE: print "TIMEOUT SYNC_TIMEOUT" in milliseconds: the timeouts of the quorum device that suit the
+ * file's timings. No other command or script computes these values. Corosync need not be running.
  */
 int helper_timeouts(char **args);
 
@@ -68,53 +67,7 @@ int helper_device_counted(char **args);
 /** Succeed if no node has a quorum device, and the cluster is quorate. */
 int helper_device_absent(char **args);
 
-/* ---- Pacemaker and fence agents (fence_device.c) ---- */
-
-/**
- * AGENT: print one of these words:
- *
- *	unfencing	the agent cuts the node off from storage, so the node needs unfencing
- *	power		the agent turns the node off
- *	other		anything else, including an agent that is not installed
- */
-int helper_agent_kind(char **args);
-
-/**
- * AGENT: test a fence device whose KEY=VALUE lines are on standard input, and print the result. A node
- * that has not joined yet may be powered off or not yet unfenced, so the status "off" is no failure.
- */
-int helper_agent_test(char **args);
-
-/** NODE AGENT: print the fence device for the CIB. Its KEY=VALUE lines are on standard input. */
-int helper_primitive(char **args);
-
-/**
- * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no other kind of
- * fencing, such as storage fencing or sbd.
- */
-int helper_power_fencing(char **args);
-
-/* ---- The join bundle (bundle.c, which lists the exit statuses) ---- */
-
-/** DEVICE [CODE_FILE]: encrypt standard input, write it, and print the join code unless it is given. */
-int helper_bundle_put(char **args);
-
-/** DEVICE [CODE_FILE]: print the decrypted contents. By default, the code is on standard input. */
-int helper_bundle_get(char **args);
-
-/** DEVICE: overwrite the bundle with zeros, if there is one. */
-int helper_bundle_wipe(char **args);
-
-/** DEVICE: print the UUID of the disk's label. */
-int helper_uuid(char **args);
-
-/* ---- Requests to other nodes (relay.c) ---- */
-
-/** Answer the requests for this node by running qdisk-change-node. Never returns. */
-int helper_relay_serve(char **args);
-
-/** ID TEXT: send a request to that node's relay, and print the reply. Fails if the request does. */
-int helper_relay_call(char **args);
+/* ---- The lock (lock.c) ---- */
 
 /**
  * Take the cluster-wide lock for changes, print "locked", and hold the lock until standard output,

@@ -336,47 +336,12 @@ static int node_remove(FILE *in, uint32_t node_id, FILE *out)
 	return walk_done(&w);
 }
 
-/* Write the section of a node. `words` is "ID NAME ADDRESS...", and is modified. */
-static void node_write(const struct place *place, char *words, FILE *out)
-{
-	const char *id = strsep(&words, " "), *name = strsep(&words, " ");
-	char key[KEY_MAX];
-
-	fprintf(out, "%snode {\n", place->indent);
-	value_add(place, 2, "name", name ? name : "", out);
-	value_add(place, 2, "nodeid", id, out);
-	for (unsigned link = 0; words; link++) {
-		(void)snprintf(key, sizeof(key), "ring%u_addr", link);
-		value_add(place, 2, key, strsep(&words, " "), out);
-	}
-	fprintf(out, "%s}\n", place->indent);
-}
-
-static int node_add(FILE *in, char *words, FILE *out)
-{
-	/* No file has this section, so its place is the end of the nodelist. */
-	const struct place place = place_find(in, "nodelist.new.node");
-	const bool is_new = node_position(in, (uint32_t)strtoul(words, NULL, 10)) == 0;
-	struct walk w = walk_from_start(in);
-	int error;
-
-	for (unsigned line = 1; walk_next(&w); line++) {
-		if (is_new && line == place.line)
-			node_write(&place, words, out);
-		fputs(w.text, out);
-	}
-	error = walk_done(&w);
-	return error == 0 && place.line == 0 ? -ENODATA : error;
-}
-
 int quorum_file_edit(FILE *in, char *edit, FILE *out)
 {
 	const char *key = strsep(&edit, "=");
 
 	if (!edit)
 		return -ENODATA;
-	if (strcmp(key, "add-node") == 0)
-		return node_add(in, edit, out);
 	if (strcmp(key, "remove-node") == 0)
 		return node_remove(in, (uint32_t)strtoul(edit, NULL, 10), out);
 	return value_set(in, key, edit, out);

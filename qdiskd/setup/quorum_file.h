@@ -49,7 +49,6 @@ int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs);
  *	KEY=VALUE			Set a key. An existing one keeps its place. A new one follows
  *					the keys of its section, which is created if necessary.
  *	KEY=				Remove a key, or a whole section.
- *	add-node=ID NAME ADDRESS...	Add a node, with one address for each link from link 0.
  *	remove-node=ID			Remove a node.
  *
  * @param edit  the text of the edit, which is modified

@@ -229,8 +229,7 @@ int helper_timeouts(char **args)
 	(void)qd_params_resolve(&p->config, &p->corosync, &p->params, &p->findings);
 	if (p->params.device_timeout_ms == 0)
 		return findings_print(p); /* the timings are out of range */
-	printf("%u %u %u\n", p->corosync.token_ms, p->params.device_timeout_ms,
-	       p->params.sync_timeout_ms);
+	printf("%u %u\n", p->params.device_timeout_ms, p->params.sync_timeout_ms);
 	return 0;
 }
 

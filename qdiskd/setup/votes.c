@@ -68,7 +68,7 @@ static const char *node_name(const struct qd_cs_config *config, uint32_t id)
 	helper_fail("corosync does not list node %u", id);
 }
 
-/* Return the votes of the configured nodes that are not members, such as one that is being added. */
+/* Return the votes of the configured nodes that are not members, such as one that is being removed. */
 static uint32_t absent_votes(const struct qd_cs_config *config)
 {
 	uint32_t votes = 0;

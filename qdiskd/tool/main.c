@@ -115,9 +115,6 @@ static int fence_ack(const struct options *o)
 }
 
 const struct command commands[] = {
-	{ "setup", .script = "qdisk-setup" },
-	{ "join", .script = "qdisk-setup" },
-	{ "add-node", .script = "qdisk-setup" },
 	{ "add-disk", .script = "qdisk-change" },
 	{ "remove-disk", .script = "qdisk-change" },
 	{ "replace-disk", .script = "qdisk-change" },

@@ -33,35 +33,23 @@ without_disk() {
 
 n1_is_dc() { crm_mon_of 1 | grep -q 'Current DC: n1 '; }
 
-# Start Pacemaker so that n1 becomes the DC, as it does with 'qdisk-tool setup'. A failover takes
-# longer if the DC fails, so leaving this to chance would favor the other peers.
+# Start Pacemaker so that n1 becomes the DC. A failover takes longer if the DC fails, so leaving this
+# to chance would favor some peers.
 pacemaker_start_in_order() {
 	pacemaker_start 1
 	await 90 n1_is_dc
 	pacemaker_start 2
 }
 
-# first_election_shorten NODE: let a new Pacemaker elect its first DC after 2 s instead of 20 s, as it
-# does for the other peers. dc-deadtime has no effect once the cluster has started.
-first_election_shorten() {
-	local property
-	property="<cluster_property_set id='cib-bootstrap-options'>$(nvpairs opt dc-deadtime=2s)</cluster_property_set>"
-	cibadmin --empty | sed "s|<crm_config/>|<crm_config>$property</crm_config>|" > "$RIG_ST/first-cib.xml"
-	program_wrap "$1" pacemakerd "[ \$# != 0 ] || install -o hacluster -g haclient -m 600 $RIG_ST/first-cib.xml /var/lib/pacemaker/cib/cib.xml"
-}
-
-# The cluster is made by the real 'qdisk-tool setup' and 'qdisk-tool join'. n1 runs setup, and
-# becomes the master.
+# The pair of peer_two_node after the real 'qdisk-tool add-disk'. n1 becomes the master.
 peer_qdisk() {
-	local n options=()
-	without_disk lun=faulty
-	for n in 1 2; do
-		programs_install $n
-		first_election_shorten $n
-		options+=(--node "n$n $RIG_NET.$n" --fence "n$n fence_rig sock=$RIG_ST/power.sock port=n$n")
-	done
-	TRANSPORT=knet cluster_set_up 1 "${options[@]}"
-	resources_add "$(service_primitive | tr -d '\n')" "$(prefers service 1)"
+	local n
+	without_disk lun=faulty quorum_extra="two_node: 1"
+	for n in 1 2; do programs_install $n; done
+	fence_device | service_configure
+	corosync_start 1 2
+	pacemaker_start_in_order
+	disk_add
 	for n in 1 2; do await 180 status_is $n '"\(.master) \(.safe)"' "1 true"; done
 }
 

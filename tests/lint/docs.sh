@@ -477,10 +477,8 @@ if command -v systemd-analyze >/dev/null; then
 	exposure=$(timeout 30 systemd-analyze security --offline=true --threshold=80 --no-pager $unit 2>&1) && exposure=
 	printf '%s' "$exposure" | none unit_exposure_is_bounded
 	for f in qdiskd/qdisk-*.service qdiskd/packages/{metrics,pcs}/*.service; do
-		# The relay tries out heuristics, so it needs the same sandbox as qdiskd.
-		case $f in */qdisk-relay.service) bound=80 ;; *) bound=30 ;; esac
 		cp "$f" "$dir/unit/auxiliary.service"
-		timeout 30 systemd-analyze security --offline=true --threshold=$bound "$dir/unit/auxiliary.service" \
+		timeout 30 systemd-analyze security --offline=true --threshold=30 "$dir/unit/auxiliary.service" \
 			>"$dir/exposure" 2>&1 || echo "$f: $(tail -n 1 "$dir/exposure")"
 	done | none auxiliary_units_are_confined
 else

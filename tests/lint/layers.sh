@@ -46,7 +46,7 @@ qdiskd/client         program    json-c
 qdiskd/incident       program
 qdiskd/agents         program
 qdiskd/tool           program
-qdiskd/setup          program    openssl corosync libxml
+qdiskd/setup          program    corosync libxml
 mkqdisk               program
 cman-shim/libcman     program    corosync
 cman-shim/cman_tool   program
@@ -60,7 +60,7 @@ pure_calls='^(snprintf|crc32_z|(mem|str)[a-z]*|__(mem|str|snprintf|vsnprintf)[a-
 impure_calls='^(mem(align|fd_create|frob)|str(n?dup|tok|error|signal|fry))$'
 
 # The headers of third-party libraries. Any other <header> is a system header.
-libraries='^(libaio[.]h|zlib[.]h|(qb|blkid|libxml|corosync|crm|json-c|openssl)/)'
+libraries='^(libaio[.]h|zlib[.]h|(qb|blkid|libxml|corosync|crm|json-c)/)'
 
 # The modules of the daemon that receive only their own state, and must not see struct daemon.
 leaf_modules='clock eventlog instance_lock log_backoff process reboot_policy reply status_thread'

@@ -65,7 +65,7 @@ kill_by_simulator() {
 unit_build() {
 	local objects libraries
 	read -ra libraries <<<"$(pkg-config --libs libcmap libvotequorum libquorum libcfg libcpg libcorosync_common \
-		libqb blkid zlib libxml-2.0 json-c libcrypto cmocka) -laio"
+		libqb blkid zlib libxml-2.0 json-c cmocka) -laio"
 	libraries=("$BUILD/libqdisk.a" "-Wl,--as-needed" "${libraries[@]}")
 	objects_build -O0 || return
 	# As in the normal build, the fixtures come first, so that they satisfy no reference of the product.

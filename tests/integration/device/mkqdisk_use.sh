@@ -85,7 +85,7 @@ beating() {	# SECTOR INTERVAL_MS
 	loop 1M "$1"
 	label "$dev" old && beater "$2" || return 1
 	refused "node 3 (beater) is writing heartbeats to it in state Running" &&
-		want_stderr_has "use 'qdisk-tool join'" && still old || rc2=1
+		want_stderr_has "To bring a new or reinstalled node" && still old || rc2=1
 	beater_end
 	return $rc2
 }

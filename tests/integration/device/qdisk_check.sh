@@ -323,7 +323,7 @@ volatile_keys() {
 		finds 0 no-watchdog scsi-aptpl || return 1
 	sed -i 's|passwd=|aptpl="1" &|' "$tmp/conf" && finds 0 no-watchdog
 }
-# "setup" puts the fence devices into the CIB and not into a cluster.conf.
+# The fence devices are in the CIB and not in a cluster.conf.
 bmc_in_cib_is_noticed() {
 	cib_with fence_ipmilan ip=192.0.2.11 pcmk_host_list=n1
 	checked 0 --json -c "$tmp/conf" || return 1

@@ -40,7 +40,7 @@ night() {
 
 usage_errors() {
 	local line
-	for line in "" nonsense "-v setup" test-disk "status n1" "why n1 n2" "reload -j" "status --nonsense" \
+	for line in "" nonsense "-v add-disk" test-disk "status n1" "why n1 n2" "reload -j" "status --nonsense" \
 		"status -g vote -v" "test-disk -n 4 /dev/null" "why --json --html" "why --json -v" "why --since soon"; do
 		# shellcheck disable=SC2086 # the line is a list of arguments
 		shown $line

@@ -44,7 +44,6 @@ printf "$at qdiskd[7]: logged %s\n" ZZ_totem ZZ_argument ZZ_variable ZZ% 'ZZ"&>\
 printf "$at %s\n" "qdiskd[7]: agent fence_apc_snmp output: snmpwalk -A 'ZZ_quoted'" \
 	'qdiskd[7]: event hooks: curl: ZZ_hook' 'fence_apc_snmp[8]: Executing: snmpwalk -A ZZ_syslog' \
 	'pacemaker-fenced[9]: warning: fence_apc_snmp[8] stderr: [ -A ZZ_pacemaker ]' \
-	'qdisk-relay[5]: request from node 1 failed: check quorum.device.heuristics.exec_b=curl -u ZZ_tried' \
 	'corosync[4]:   [QUORUM] Members[2]: 1 2'
 echo '                    ZZ_second_line of qdiskd[7]: an entry'
 EOF
@@ -57,7 +56,7 @@ facts_remain() {
 		grep 'logged harmless' "$out/journal" && grep "probe .* DOWN (3/3)" "$out/journal" &&
 		grep 'fence node n2 success' "$out/journal" && ! grep '"fence"' "$out/cib.xml" &&
 		grep 'tko="17"' "$out/cluster.conf" && grep Stopped "$out/cib.xml" && grep mariadb "$out/cib.xml" &&
-		grep 'agent fence_apc_snmp output' "$out/journal" && grep 'node 1 failed: check' "$out/journal" &&
+		grep 'agent fence_apc_snmp output' "$out/journal" &&
 		grep -F 'Members[2]: 1 2' "$out/journal"
 }
 # A removed value also cuts off every message that contains it, so common words must remain.

@@ -1,11 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
-# clusters.inc: the four kinds of cluster that the service tests compare. Each has Pacemaker, a web
+# clusters.inc: the three kinds of cluster that the service tests compare. Each has Pacemaker, a web
 # server with its own address, and a client that fetches the page 20 times a second.
 #
 #	none   no quorum disk: two_node with a fence delay that favors n1, or a plain majority
 #	add    the same cluster after the real 'qdisk-tool add-disk'
-#	setup  a cluster made by the real 'qdisk-tool setup' and 'qdisk-tool join'
 #	conf   a cluster configured in cluster.conf, as by a former CMAN user, with the
 #	       no-quorum-policy that the manual advises
 #
@@ -108,56 +107,6 @@ disk_add() {
 	wait "$adder"
 }
 
-# ---- qdisk-tool setup and join ----
-
-# tool_spawn NODE INPUT ARGUMENT...: run qdisk-tool in the node's control group, so that the services
-# that it starts pause with the node. Its exit status appears in nN/tool.exit.
-tool_spawn() {
-	# shellcheck disable=SC2016	# expanded inside the node
-	node_spawn "$1" sh -c 'input=$1; shift; echo "$input" | qdisk-tool "$@"; echo $? > "$0"' \
-		"$RIG_ST/n$1/tool.exit" "${@:2}" > "$RIG_ST/n$1/tool.out" 2>&1
-}
-tool_succeeds() { await 360 test -s "$RIG_ST/n$1/tool.exit" && [ "$(cat "$RIG_ST/n$1/tool.exit")" = 0 ]; }
-
-# setup always writes knet, so its file is edited before corosync starts. udpu has no encryption.
-setup_changes_to_udpu() {	# NODE
-	program_wrap "$1" systemctl 'case $* in *"restart corosync")
-		sed -i "/crypto_/d; /transport:/d; s/^totem {/&\ntransport: udpu/" /etc/corosync/corosync.conf ;; esac'
-}
-
-# cluster_set_up FIRST OPTION...: run setup with these options on node FIRST, and join on the others.
-cluster_set_up() {
-	local n code
-	for n in $(all_nodes); do
-		node_exec "$n" sh -c 'rm -f /etc/corosync/corosync.conf /usr/bin/systemctl /var/lib/pacemaker/cib/*'
-		node_exec "$n" install -m 755 "$RIG_DIR/systemctl_stand_in" /usr/bin/systemctl
-		[ "$TRANSPORT" = knet ] || setup_changes_to_udpu "$n"
-	done
-	tool_spawn "$1" "" setup /dev/qlun --yes --name rig "${@:2}"
-	await 180 grep -qs 'this code' "$RIG_ST/n$1/tool.out"
-	code=$(sed -n 's/.*this code.*: *//p' "$RIG_ST/n$1/tool.out")
-	for n in $(others "$1"); do tool_spawn "$n" "$code" join /dev/qlun; done
-	for n in $(all_nodes); do tool_succeeds "$n"; done
-	qdiskd_without_cluster_conf
-}
-
-# resources_add RESOURCES CONSTRAINTS: add both to the running cluster in one step. A constraint must
-# exist before its service starts, because setup makes services sticky.
-resources_add() {
-	echo "<configuration><resources>$1</resources><constraints>$2</constraints></configuration>" |
-		node_exec 1 cibadmin --modify --allow-create --scope configuration --xml-pipe
-}
-
-cluster_setup() {	# SERVICE_NODE
-	local n options=() xml
-	for n in $(all_nodes); do
-		options+=(--node "n$n $RIG_NET.$n" --fence "n$n fence_ipmilan $(ipmi_parameters "$n")")
-	done
-	cluster_set_up 1 "${options[@]}"
-	mapfile -t xml < <(web_service "$1")
-	resources_add "${xml[@]}"
-}
-
 # ---- cluster.conf ----
 
 cluster_conf_print() {
@@ -197,6 +146,13 @@ cluster_conf() {	# SERVICE_NODE
 
 # ---- Any of them ----
 
+# resources_add RESOURCES CONSTRAINTS: add both to the running cluster in one step. A constraint must
+# exist before its service starts, because the services are sticky.
+resources_add() {
+	echo "<configuration><resources>$1</resources><constraints>$2</constraints></configuration>" |
+		node_exec 1 cibadmin --modify --allow-create --scope configuration --xml-pipe
+}
+
 # serving_node: print the number of the node that sent the client's last answer, or nothing.
 serving_node() { tail -n 1 "$RIG_ST/page.log" | sed -n 's/.* page served by n//p'; }
 served_by() { [ "$(serving_node)" = "$1" ]; }
@@ -211,7 +167,7 @@ cluster_make() {
 	# shellcheck disable=SC2046	# a list of nodes
 	await 180 pacemaker_online $(all_nodes)
 	await 180 served_by "$3"
-	# setup makes services sticky. Otherwise they would be down again when a node rejoins.
-	[ "$1" = setup ] || node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
+	# Without stickiness, the services would be down again when a node rejoins.
+	node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
 	[ "$1" = none ] || for n in $(all_nodes); do await 90 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
 }

@@ -4,7 +4,7 @@
 #
 #	observe.sh KIND CASE
 #
-# KIND is none, add, setup or conf (clusters.inc), and CASE is as in service.sh. The last line is
+# KIND is none, add or conf (clusters.inc), and CASE is as in service.sh. The last line is
 #
 #	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME STALLED PREDICTION WHY
 #

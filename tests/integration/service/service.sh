@@ -23,7 +23,7 @@
 # Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
 #                               can be resumed; remove it after changing the code
 #              SERVICE_JOBS     the number of clusters that run at once (default 4)
-#              SERVICE_KINDS    the kinds of cluster with a quorum disk (default "setup add conf")
+#              SERVICE_KINDS    the kinds of cluster with a quorum disk (default "add conf")
 #              SERVICE_SEED     a number. By default it is derived from the source tree for a single
 #                               fault, so that each commit tests another one, and random for pairs.
 set -u
@@ -33,7 +33,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/integration/service/faults.inc
 . "$here/faults.inc"
 
-kinds=${SERVICE_KINDS:-setup add conf}
+kinds=${SERVICE_KINDS:-add conf}
 
 COUNTS=(lost twice restarts resets unfenced)
 EXTRA_DOWNTIME_S=10

@@ -33,7 +33,7 @@ as_root=$(dirname "$0")/root
 
 build="gcc libc6-dev make pkg-config libaio-dev libxml2-dev libqb-dev libblkid-dev
 zlib1g-dev libcorosync-common-dev libvotequorum-dev libcmap-dev libcfg-dev
-libcpg-dev libquorum-dev libjson-c-dev libssl-dev pacemaker-dev corosync"
+libcpg-dev libquorum-dev libjson-c-dev pacemaker-dev corosync"
 demo="$build iproute2 procps util-linux mount tini socat jq"
 # Ubuntu splits the agents into -base and -extra. The package fence-agents comes last, because since
 # Debian 13 it pulls in every agent, the SDKs of all clouds, and multipathd, which it enables.
@@ -126,7 +126,6 @@ contents() {
 	libaio-dev) echo /usr/include/libaio.h ;;
 	libxml2-dev) echo libxml-2.0.pc ;;
 	zlib1g-dev) echo zlib.pc ;;
-	libssl-dev) echo libcrypto.pc ;;
 	libcorosync-common-dev) echo libcorosync_common.pc ;;
 	pacemaker-dev) echo pacemaker-fencing.pc ;;
 	libblkid-dev | libjson-c-dev | libcmocka-dev | libfuse3-dev) echo "$1" | sed 's/^lib//; s/-dev$/.pc/' ;;

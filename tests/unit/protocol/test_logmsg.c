@@ -243,7 +243,7 @@ TEST(every_vote_reason_has_a_short_unique_code)
 	assert_string_equal(qd_vote_reason_code(QD_REASON_COUNT), "unknown");
 }
 
-TEST(vote_reason_codes_used_by_qdisk_setup_are_fixed)
+TEST(vote_reason_codes_for_scripts_are_fixed)
 {
 	assert_string_equal(qd_vote_reason_code(QD_REASON_FRESH_DISK), "fresh-disk");
 	assert_string_equal(qd_vote_reason_code(QD_REASON_NODE_LIST_MISMATCH), "nodelist-mismatch");

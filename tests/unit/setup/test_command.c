@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of the result of the agents, heuristics and handlers that qdisk-setup-helper runs. */
+/* Tests of the result of the heuristics that qdisk-setup-helper runs. */
 #include "../test.h"
 
 #include "setup/command.h"

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests how qdisk-setup-helper generates, reads and edits the configuration files. */
+/* Tests how qdisk-setup-helper reads and edits corosync.conf. */
 #include "../test.h"
 
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "setup/fence_device.h"
 #include "setup/quorum_file.h"
 
 #define N3_SECTION "\tnode {\n\t\tname: n3\n\t\tnodeid: 3\n\t\tring0_addr: 10.0.0.3\n\t}\n"
@@ -36,37 +35,6 @@ static int corosync_conf_run(int (*command)(FILE *in, FILE *out), const char *te
 	is(fclose(in), 0);
 	is(fclose(out), 0);
 	return error;
-}
-
-static void primitive_generate(const char *parameters)
-{
-	const struct fence_device device = { .node = "n3",
-					     .agent = "fence_x",
-					     .parameters = parameters };
-	FILE *out = output_open();
-
-	fence_device_write(&device, out);
-	is(fclose(out), 0);
-}
-
-TEST(primitive_escapes_values_and_targets_only_its_node)
-{
-	primitive_generate("pcmk_host_list=n1\np= a=\"<&>\t\r \nq=1\n");
-	has(output, " name=\"p\" value=\" a=&quot;&lt;&amp;&gt;&#9;&#13; \"/>\n");
-	has(output, " name=\"pcmk_host_list\" value=\"n3\"/>\n");
-	lacks(output, "n1");
-}
-
-TEST(primitive_keeps_pacemaker_from_overriding_the_outlet)
-{
-	primitive_generate("plug=7\n");
-	has(output, " name=\"pcmk_host_argument\" value=\"plug\"/>\n");
-	primitive_generate("port=7\n");
-	has(output, " name=\"pcmk_host_argument\" value=\"port\"/>\n");
-	primitive_generate("plug=7\npcmk_host_argument=none\n");
-	lacks(output, "value=\"plug\"");
-	primitive_generate("ip=a\n");
-	lacks(output, "pcmk_host_argument");
 }
 
 TEST(nodes_are_read_only_from_the_nodelist)
@@ -109,19 +77,6 @@ static int edit(const char *text, const char *what)
 	is(fclose(in), 0);
 	is(fclose(out), 0);
 	return error;
-}
-
-TEST(node_is_added_once_at_the_end_of_the_nodelist)
-{
-	static const char with_n3[] = " nodelist {\nnode {\nnodeid: 1\n}\n" N3_SECTION " }\n";
-
-	is(edit(" nodelist {\nnode {\nnodeid: 1\n}\n }\n", "add-node=3 n3 10.0.0.3"), 0);
-	assert_string_equal(output, with_n3);
-	is(edit(with_n3, "add-node=3 n3 10.0.0.3"), 0);
-	assert_string_equal(output, with_n3);
-	is(edit(with_n3, "add-node=4 n4 a b"), 0);
-	has(output, "\t\tring0_addr: a\n\t\tring1_addr: b\n\t}\n }\n");
-	is(edit("# nodelist {\ntotem {\n}\n", "add-node=3 n3 a"), -ENODATA);
 }
 
 TEST(empty_value_removes_a_whole_section)

@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# add_remove_disk.sh: qdisk-tool add-disk and remove-disk on a running pair that has no relay, with real
-# corosync and qdiskd. changes_by_relay.sh has the other commands.
+# add_remove_disk.sh: qdisk-tool add-disk and remove-disk on a running pair, with real
+# corosync and qdiskd. changes.sh has the other commands.
 # The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools
 # work on the file $RIG_ST/cib.xml, if a scenario has created it.
 # shellcheck source=tests/integration/cluster/cluster.sh
@@ -540,17 +540,6 @@ set_is_distributed_by_crmsh_and_pcs() {
 	set_is_distributed_by pcs 3000 6200
 }
 
-# crmsh reports a success here, but the other node keeps its file.
-set_fails_if_a_node_does_not_get_the_file() {
-	manager_is crm
-	files_remember
-	node_exec 1 sed -i '2i exit 0' /usr/sbin/crm
-	fails set reboot=1 --yes --timeout 5
-	output_has 'the nodes are using different settings'
-	output_has 'the previous configuration is active again'
-	files_are_unchanged
-}
-
 qdiskd_refuses_to_start_with_wait_for_all() {
 	pair_starts
 	corosync_stop 1 2
@@ -646,6 +635,9 @@ proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	refute grep -iE 'watchdog|enable fencing' "$RIG_ST/output" "$RIG_ST"/n[12]/qdiskd.out
 	fails set 'exec_router=ping -c1 router' --yes
 	output_has 'reads only one word'
+	node_exec 1 ln -s /bin/true /usr/sbin/only-on-n1
+	fails set exec_a=/usr/sbin/only-on-n1 --yes
+	output_has 'n2: .*the new heuristic'
 	proxmox_keeps_the_change_of_another_program "$lock"
 	proxmox_survivor_is_made_quorate_and_returns
 	primitive power stonith:fence_ipmilan | cib_write	# elsewhere, this would allow two_node
@@ -692,7 +684,6 @@ scenario repeated_add_raises_fence_delay
 scenario add_removes_no_delay_that_the_fence_delay_of_cluster_conf_does_not_cover
 scenario add_freezes_only_with_pure_power_fencing_and_remove_undoes_it
 scenario set_is_distributed_by_crmsh_and_pcs
-scenario set_fails_if_a_node_does_not_get_the_file
 scenario remove_with_pcs_takes_back_two_node_without_fencing
 scenario pair_without_two_node_does_not_get_it_from_remove
 scenario qdiskd_refuses_to_start_with_wait_for_all

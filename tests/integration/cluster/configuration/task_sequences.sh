@@ -189,7 +189,7 @@ node_reinstalled() {
 	node_boot 2
 	watchdog_start 2
 	echo "$hosts" | node_exec 2 tee /etc/hosts > /dev/null
-	page "Reinstalling a node manually"
+	page "Reinstalling a node"
 	settles
 }
 reinstalling_a_node_keeps_quorum() {
@@ -206,18 +206,19 @@ upgrade() (
 )
 upgrading_causes_no_disruption() { play upgrade; }
 maintenance_causes_no_disruption() { play page "Working on the storage"; }
-# These two sections use "qdisk-tool set", which needs the relay and a key.
-relays_start() {
+# These two sections use "qdisk-tool set", which needs a cluster manager. The stand-in for crmsh writes
+# the rig's copies of the file, so the nodes need their links to those again.
+manager_install() {
 	local n
 	for n in $(nodes); do
-		node_exec "$n" sh -c 'cd /etc/corosync && { [ -e authkey ] || seq 100 > authkey; } && chmod 400 authkey'
-		service_start relay "$n" "$RIG_BUILD/qdisk-setup-helper" relay-serve
-		await 180 relay_answers "$n"
+		node_exec "$n" cat $file | file_replace "$RIG_ST/n$n/corosync.conf"
+		node_exec "$n" ln -sf "$RIG_ST/n$n/corosync.conf" $file
 	done
+	node_exec 1 install -m 755 "$RIG_DIR/manager_stand_in" /usr/sbin/crm
+	node_exec 1 rm -f /var/lib/pcsd/known-hosts
 }
-relay_answers() { node_exec 1 "$RIG_BUILD/qdisk-setup-helper" relay-call "$1" check > "$RIG_ST/seen" 2>&1; }
 longer_timeouts_cause_no_disruption() {
-	relays_start
+	manager_install
 	play page "Changing the path timeout"
 	play page "Allowing for a slow disk"
 	await 30 status_is 1 .timings.interval_ms 400

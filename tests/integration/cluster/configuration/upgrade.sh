@@ -18,7 +18,6 @@ systemctl_install() {
 	mkdir "$RIG_ST/bin"
 	cat > "$RIG_ST/bin/systemctl" <<-END
 		#!/bin/sh
-		echo "\$*" >> $RIG_ST/\$(uname -n)/systemctl.log
 		[ "\$*" = "try-restart qdiskd.service" ] || exit 0
 		request=$RIG_ST/\$(uname -n)/restart
 		touch "\$request"
@@ -52,11 +51,9 @@ restarts() {
 	cluster_undisturbed "$since"
 }
 
-# declines REASON: the hook on node 1 must succeed without a restart, and say why and what to do. It
-# must restart the relay all the same.
+# declines REASON: the hook on node 1 must succeed without a restart, and say why and what to do.
 declines() {
 	: > "$RIG_ST/n1/hook.out"
-	: > "$RIG_ST/n1/systemctl.log"
 	hook_start 1 restart
 	await 180 hook_has_decided 1
 	if restart_requested 1; then rm "$RIG_ST/n1/restart" && return 1; fi
@@ -64,7 +61,6 @@ declines() {
 	sed 's/^/# /' "$RIG_ST/n1/hook.out"
 	grep -q "was not restarted.*$1" "$RIG_ST/n1/hook.out"
 	grep -q "systemctl restart" "$RIG_ST/n1/hook.out"
-	grep -qx "try-restart qdisk-relay.service" "$RIG_ST/n1/systemctl.log"
 }
 
 # conf_edit SED, conf_revert: edit node 1's file without a reload, and restore and reload it.

@@ -1,0 +1,102 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# shellcheck disable=SC2317	# called by name
+# Tests what "qdisk-tool add-disk" rejects before it changes anything. The node is a set of namespaces
+# with a real block device. Needs root and loop devices.
+# shellcheck source=tests/integration/device/common.inc
+. "$(dirname "$0")/common.inc"
+start
+# shellcheck source=tests/integration/device/setup_nodes.inc
+. ./setup_nodes.inc
+
+output_has() { grep -qF -- "$1" "$tmp/out" || { echo "it does not say: $1"; cat "$tmp/out"; return 1; }; }
+refuses() {	# TEXT COMMAND...
+	local text=$1
+	shift
+	! "$@" > "$tmp/out" 2>&1 || because "it is not refused" || return 1
+	output_has "$text"
+}
+# as_mirror N ARG...: run qdisk-tool on node N, where sysfs shows $dev as an md mirror.
+as_mirror() {
+	mkdir -p "$tmp/sys/$(rdev_of "$dev")/md"
+	echo raid1 > "$tmp/sys/$(rdev_of "$dev")/md/level"
+	# shellcheck disable=SC2016 # expanded inside
+	node "$1" sh -c 'mount --bind "$0" /sys/dev/block && exec "$@"' "$tmp/sys" "$BUILD/qdisk-tool" "${@:2}"
+}
+
+# ---- What add-disk refuses to label ----
+
+no_device() {
+	cluster_runs pcs
+	dev=/dev/nowhere refuses "/dev/nowhere is not a block device" add &&
+		refuses "no device was given" node 1 "$BUILD/qdisk-tool" add-disk && output_has "$dev"
+}
+add_keeps_quorum_disk() {
+	cluster_runs pcs
+	label "$dev" theirs && refuses "holds a quorum disk labeled 'theirs'" add --yes && output_has "add --overwrite" &&
+		"$MKQDISK" -f theirs > /dev/null
+}
+has_ext4() { [ "$(blkid -p -o value -s TYPE "$data")" = ext4 ] || because "the file system on $data is gone"; }
+data_make() { mkfs.ext4 -qF -L production "$data"; }
+add_keeps_data() {
+	cluster_runs pcs
+	data_make
+	refuses "add --overwrite" node 1 "$BUILD/qdisk-tool" add-disk "$data" --yes < /dev/null
+	local status=$?
+	has_ext4 && nothing_run && return $status
+}
+mirror_refused() {
+	cluster_runs pcs
+	refuses "use a single LUN" as_mirror 1 add-disk "$dev" --yes < /dev/null && nothing_run
+}
+
+# ---- add: the checks that it makes before it queries votequorum ----
+# tests/integration/cluster/configuration/add_remove_disk.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
+# and the fake pcs and crm record their arguments.
+
+add() { node 1 "$BUILD/qdisk-tool" add-disk "$dev" "$@" < /dev/null; }
+# shellcheck disable=SC2016	# expanded in the programs
+cluster_runs() {	# MANAGER
+	fixture_reset
+	mkdir -p "$tmp/n1/etc/corosync" "$tmp/n1/lib/pcsd"
+	printf 'nodelist {\nnode {\nnodeid: 1\n}\nnode {\nnodeid: 2\n}\n}\nquorum {\n}\n' > "$tmp/n1/etc/corosync/corosync.conf"
+	printf '%s\n' 'nodelist.node.0.nodeid (u32) = 1' 'nodelist.node.1.nodeid (u32) = 2' 'totem.cluster_name (str) = old' \
+		'runtime.members.1.status (str) = joined' 'runtime.members.2.status (str) = joined' \
+		'nodelist.node.0.name (str) = n1' 'nodelist.node.1.name (str) = n2' 'runtime.votequorum.this_node_id (u32) = 1' > "$tmp/map"
+	printf '#!/bin/sh\n[ "$1" != -g ] || shift\ngrep -F "$1" %s\n' "$tmp/map" > "$tmp/bin/corosync-cmapctl"
+	printf '#!/bin/sh\necho "${0##*/} $*" >> %s\n' "$tmp/services" | tee "$tmp/bin/pcs" "$tmp/bin/qdisk-pcs" > "$tmp/bin/crm"
+	chmod 755 "$tmp/bin"/*
+	case $1 in
+	pcs) echo x > "$tmp/n1/lib/pcsd/known-hosts" ;;
+	nobody) rm "$tmp/bin/pcs" "$tmp/bin/crm" ;;
+	esac
+}
+nothing_run() { [ ! -e "$tmp/services" ] && cmp -n 73728 "$dev" /dev/zero; }
+add_while_one_is_away() {
+	cluster_runs pcs
+	sed -i 's/2.status (str) = joined/2.status (str) = left/' "$tmp/map"
+	refuses "n2 is not online" add --yes && nothing_run
+}
+add_refused() {
+	cluster_runs crmsh
+	echo 'quorum.device.model (str) = net' >> "$tmp/map"
+	refuses "already has a quorum device of model net" add --yes || return 1
+	cluster_runs nobody
+	partitions_none
+	loop 1M 512
+	label "$dev" old || return 1
+	dev=$first_dev
+	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "corosync is not running on this node" add
+}
+
+plan 6
+loop 4M 512
+data=$dev
+loop 72K 512
+first_dev=$dev
+check add_reports_missing_device no_device
+check add_with_yes_keeps_another_quorum_disk add_keeps_quorum_disk
+check add_with_yes_keeps_a_file_system add_keeps_data
+check add_refuses_a_mirror mirror_refused
+check add_is_rejected_while_a_node_is_absent add_while_one_is_away
+check add_rejects_second_quorum_device_or_duplicate_label add_refused
