@@ -168,7 +168,6 @@ stopped_node_is_removed() {
 	pacemaker_stop 3
 	qdiskd_stop 3
 	corosync_stop 3
-	members=(1 2)
 	everywhere '.visible | length' 2
 	tool 1 1 set reboot=0 --yes
 	output_has 'n3 is not online'
@@ -208,6 +207,7 @@ harmless set_fails_if_a_node_does_not_get_the_file
 harmless revert_is_not_claimed_for_the_edits_of_a_killed_command
 harmless replacement_is_reverted_if_a_node_lacks_the_new_disk
 harmless disk_is_replaced
+members=(1 2)
 harmless stopped_node_is_removed
 harmless disk_is_removed
 harmless disk_is_not_labeled_for_a_cluster_with_cluster_conf
