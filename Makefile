@@ -229,7 +229,7 @@ endef
 define bench_quick
 	$(Q)$(as_root) rm -rf $B/bench-quick
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_CELLS=$(CURDIR)/$B/bench-quick BENCH_PARALLEL=1 BENCH_SECONDS=600 \
-		BENCH_PEERS="qdisk qdisk_fast two_node two_node_delay" tests/bench/bench.sh 5 fast power cable pause
+		BENCH_PEERS="qdisk qdisk_short_token two_node two_node_delay" tests/bench/bench.sh 5 fast power cable pause
 	$(Q)tests/bench/report.sh $B/bench-quick tests/bench
 endef
 define bench_cycle

@@ -87,8 +87,6 @@ struct qd_engine_ops {
 	 * message whose fields are all 0 ends the repetition.
 	 */
 	void (*send_liveness)(void *ctx, struct qd_liveness_msg msg);
-	/** Shorten corosync's consensus timeout, or restore the configured one if `short_ms` is 0. */
-	void (*set_consensus)(void *ctx, uint32_t short_ms);
 	/** Self-fence. As an exception, this operation may call qd_engine_final_record(). */
 	void (*self_fence)(void *ctx, enum qd_self_fence reason);
 	/** Make the daemon exit with this status. */

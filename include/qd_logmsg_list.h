@@ -61,10 +61,6 @@ LOGMSG(NODE_TIMED_OUT, NOTICE, "node-timed-out",
 LOGMSG(NODE_DEAD, WARNING, "node-dead",
        "node %N is declared dead: no heartbeat for %A ms, and no evidence from corosync that it "
        "is alive")
-LOGMSG(CONSENSUS_SHORTENED, NOTICE, NULL,
-       "node %N is unresponsive on the quorum disk and on the network; shortening corosync's "
-       "consensus timeout from %A ms to %B ms")
-LOGMSG(CONSENSUS_RESTORED, NOTICE, NULL, "restoring corosync's consensus timeout of %A ms")
 /* The node is evicted even though it may be alive. */
 LOGMSG(PATH_TIMEOUT, ERR, "node-dead",
        "node %N is declared dead: no heartbeat for %A ms, so path_timeout has expired. Check its "

@@ -141,7 +141,7 @@ static inline uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *timin
 /**
  * Get the eviction_timeout that applies if neither interval nor tko is configured.
  *
- * @param params  supplies the timings, fast_failover, and corosync's token and consensus timeouts
+ * @param params  supplies the timings, and corosync's token and consensus timeouts
  * @return in milliseconds; see eviction_timeout_ms in struct qd_params
  */
 uint32_t qd_default_eviction_timeout_ms(const struct qd_params *params);
@@ -210,27 +210,6 @@ static inline uint64_t qd_vote_expiry_wait_ms(const struct qd_params *params)
 static inline uint64_t qd_race_round_ms(const struct qd_params *p)
 {
 	return (uint64_t)p->fence_delay_ms + p->token_ms / 2;
-}
-
-/**
- * Get the consensus timeout that qdiskd sets while the only peer is silent.
- *
- * Corosync's token is passed at least every eighth of the token timeout, so it may be lost that much
- * sooner than a token timeout after the peer's death. The short timeout makes up for that. The value
- * is odd, so that it is not mistaken for one that an administrator sets meanwhile.
- *
- * @return in milliseconds, 2/15 of the token timeout but at least 200, made odd; or 0 if the timeout
- *         is never shortened with these parameters
- */
-static inline uint32_t qd_short_consensus_ms(const struct qd_params *params)
-{
-	const uint32_t ms = (params->token_ms > 1500 ? params->token_ms / 15 * 2 : 200) | 1u;
-
-	if (!params->fast_failover || params->node_count != 2)
-		return 0;
-	if (params->eviction_timeout_ms > params->token_ms)
-		return 0;
-	return ms < params->consensus_ms ? ms : 0;
 }
 
 /**

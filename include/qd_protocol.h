@@ -238,9 +238,6 @@ enum qd_action_type {
 	QD_ACT_PET,   /* pet the watchdog; the first pet arms it */
 	/* Send the message `liveness` to the peers, and repeat it until another one replaces it. */
 	QD_ACT_SEND_LIVENESS,
-	/* Set the local corosync's consensus timeout to `consensus_ms`, or restore the configured
-	 * one if that is 0. This is best effort. */
-	QD_ACT_SET_CONSENSUS,
 	QD_ACT_SELF_FENCE, /* self-fence because of `reason`; no further actions follow */
 	QD_ACT_EXIT,	   /* exit with `status`; no further actions follow */
 };
@@ -264,7 +261,6 @@ struct qd_action {
 		} vote;
 		uint64_t incarnation; /* the incarnation to be fenced */
 		struct qd_liveness_msg liveness;
-		uint32_t consensus_ms;
 		enum qd_self_fence reason;
 		int status; /* exit status of the process */
 	};

@@ -153,7 +153,6 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "fence_delay", AS_MS, CONFIG(fence_delay_ms), 1000, QD_MS_MAX, NULL, NULL },
 	{ "quorumd", "startup_fence_delay", AS_MS, CONFIG(startup_fence_delay_ms), 0, QD_MS_MAX,
 	  "never", NULL },
-	{ "quorumd", "fast_failover", FLAG(CONFIG(fast_failover)) },
 	{ "quorumd", "wait_for_last", FLAG(CONFIG(wait_for_last)) },
 	{ "quorumd", "master_wins", FLAG(CONFIG(master_wins)) },
 	{ "quorumd", "io_timeout", AS_FLAG, CONFIG(self_fence_on_timeout), 0, 1,

@@ -19,38 +19,14 @@
 
 #define CS_STARTING_MS 100 /* delay between attempts while corosync is starting */
 
-/* Return the number in a notification, or 0 if it has none, as for a key that does not exist. */
-static uint32_t number_of(struct cmap_notify_value value)
-{
-	uint32_t number = 0;
-
-	if (value.type == CMAP_VALUETYPE_UINT32 && value.len == sizeof(number))
-		memcpy(&number, value.data, sizeof(number));
-	return number;
-}
-
-/* Return true if this value of the consensus timeout is one of the two between which the daemon
- * switches. The configuration must not be reloaded for that, in the middle of a failover. */
-static bool is_known_consensus(const struct cs_cmap *cmap, uint32_t ms)
-{
-	return ms && (ms == cmap->configured_consensus_ms || ms == cmap->short_consensus_ms);
-}
-
 static void on_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t event,
 		      const char *key, struct cmap_notify_value value, struct cmap_notify_value old,
 		      void *data)
 {
 	struct cs_cmap *cmap = data;
 
-	(void)handle, (void)track;
-	if (strcmp(key, CS_KEY_CONSENSUS) == 0) {
-		if (event != CMAP_TRACK_ADD && number_of(old) == cmap->short_consensus_ms)
-			cmap->replacement_consensus_ms =
-				event == CMAP_TRACK_DELETE ? 0 : number_of(value);
-	} else if (strcmp(key, CS_KEY_CONSENSUS_IN_EFFECT) != 0 ||
-		   !is_known_consensus(cmap, number_of(value))) {
-		cmap->changed = true;
-	}
+	(void)handle, (void)track, (void)event, (void)key, (void)value, (void)old;
+	cmap->changed = true;
 }
 
 static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
@@ -75,13 +51,9 @@ int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t
 		const char *key;
 		int32_t more;
 	} tracked[] = {
-		{ "quorum.", CMAP_TRACK_PREFIX },
-		{ "logging.", CMAP_TRACK_PREFIX },
-		{ "nodelist.", CMAP_TRACK_PREFIX },
-		{ "totem.cluster_name", 0 },
-		{ "runtime.config.totem.token", 0 },
-		{ CS_KEY_CONSENSUS_IN_EFFECT, 0 },
-		{ CS_KEY_CONSENSUS, 0 },
+		{ "quorum.", CMAP_TRACK_PREFIX },    { "logging.", CMAP_TRACK_PREFIX },
+		{ "nodelist.", CMAP_TRACK_PREFIX },  { "totem.cluster_name", 0 },
+		{ "runtime.config.totem.token", 0 }, { "runtime.config.totem.consensus", 0 },
 	};
 	const int32_t any = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY;
 	cmap_track_handle_t track;

@@ -50,22 +50,8 @@ struct cs_cmap {
 	uint64_t handle; /* 0 if not open */
 	int fd;
 	bool changed; /* a tracked key has changed since the last read */
-	/* Values of the consensus timeout that do not count as a change, because this daemon
-	 * switches between them itself; 0 if there is none. */
-	uint32_t configured_consensus_ms, short_consensus_ms;
-	/* The value that last replaced short_consensus_ms in the key totem.consensus; 0 if the key
-	 * was deleted. */
-	uint32_t replacement_consensus_ms;
 	struct cs_call *call;
 };
-
-/** The cmap keys of the consensus timeout: the one that sets it, and the value in effect. */
-#define CS_KEY_CONSENSUS	   "totem.consensus"
-#define CS_KEY_CONSENSUS_IN_EFFECT "runtime.config.totem.consensus"
-
-/** The record of a shortened timeout; see consensus.c. The second key is absent for the default. */
-#define CS_KEY_CONSENSUS_SHORT	    "qdiskd.consensus.short"
-#define CS_KEY_CONSENSUS_CONFIGURED "qdiskd.consensus.configured"
 
 /**
  * Connect to cmap and track the keys of the runtime configuration.
@@ -198,14 +184,6 @@ void cs_cpg_test(struct cs *cs);
 
 /** Send this node's settings to all daemons. A failure is not retried. */
 void cs_cpg_values(struct cs *cs, const struct cs_values *values);
-
-/* ---- consensus.c ---- */
-
-/**
- * Set corosync's consensus timeout to `short_ms`, or restore the configured one if that is 0. This
- * also restores a timeout that an earlier daemon has left short. Errors are stored in cs->updates.
- */
-void cs_consensus_apply(struct cs *cs, uint32_t short_ms);
 
 /* ---- cfg.c ---- */
 

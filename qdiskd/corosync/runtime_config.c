@@ -202,6 +202,7 @@ static int values_read(struct cmap_reader *r)
 		size_t offset, size;
 	} values[] = {
 		{ "runtime.config.totem.token", REQUIRED, AT(token_ms) },
+		{ "runtime.config.totem.consensus", REQUIRED, AT(consensus_ms) },
 		{ "totem.cluster_name", TEXT, AT(cluster) },
 		{ "quorum.device.model", TEXT, AT(model) },
 		{ "quorum.device.votes", NUMBER, AT(device_votes) },
@@ -236,31 +237,6 @@ static int values_read(struct cmap_reader *r)
 }
 
 /*
- * Read the configured consensus timeout, which differs from the one in effect while a daemon has
- * shortened it (consensus.c). All waits must be computed from the longer value, because it may be
- * back in effect at any moment.
- */
-static int consensus_read(struct cmap_reader *r)
-{
-	struct qd_cs_config *config = r->config;
-	uint32_t short_ms = 0, current_ms = 0;
-	int rc = number_get(r, CS_KEY_CONSENSUS_SHORT, &short_ms);
-
-	if (rc > 0)
-		rc = number_get(r, CS_KEY_CONSENSUS, &current_ms);
-	if (rc > 0 && current_ms == short_ms) {
-		config->consensus_ms = qd_default_consensus_ms(config->token_ms);
-		rc = number_get(r, CS_KEY_CONSENSUS_CONFIGURED, &config->consensus_ms);
-	} else if (rc >= 0) {
-		rc = number_get(r, CS_KEY_CONSENSUS_IN_EFFECT, &config->consensus_ms);
-		if (rc == 0)
-			return reader_error(r, -ENODATA, "corosync has no cmap key %s",
-					    CS_KEY_CONSENSUS_IN_EFFECT);
-	}
-	return rc < 0 ? rc : 0;
-}
-
-/*
  * Once sbd's timeout is known, it is not read again. Its file is on a disk that may hang later,
  * which would block this thread and thus this node's votes.
  */
@@ -278,8 +254,6 @@ static int read_once(struct cmap_reader *r)
 		rc = self_read(r);
 	if (rc == 0)
 		rc = values_read(r);
-	if (rc == 0)
-		rc = consensus_read(r);
 	r->config->has_disk = key_exists(r, "quorum.device.qdisk.label") ||
 			      key_exists(r, "quorum.device.qdisk.device");
 	r->config->sbd_watchdog_ms = sbd_ms ? sbd_ms : cs_sbd_read();
@@ -299,8 +273,6 @@ int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *er
 	};
 	int rc = 0;
 
-	/* Any change during the read counts, including one back to the previous value. */
-	cmap->configured_consensus_ms = 0;
 	for (unsigned i = 0; i < CS_READS_MAX; i++) {
 		cmap->changed = false;
 		rc = read_once(&r);
@@ -314,7 +286,6 @@ int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *er
 			break;
 	}
 	ret_config->known = rc == 0;
-	cmap->configured_consensus_ms = ret_config->consensus_ms;
 	return rc;
 }
 

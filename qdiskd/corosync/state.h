@@ -17,10 +17,9 @@ struct cs_send_liveness {
 
 /** The mailbox: requests that the helper thread has not begun. */
 struct cs_mailbox {
-	bool vote_pending, consensus_pending, unregister, stop; /* which requests are present */
+	bool vote_pending, unregister, stop; /* which requests are present */
 	struct cs_send_liveness liveness;
 	struct cs_vote vote;
-	uint32_t consensus_ms;	 /* the argument of cs_set_consensus() */
 	struct cs_values values; /* settings to send; all zero if there are none */
 	qd_mask kill;		 /* nodes whose corosync is to be killed */
 	char reason[CS_REASON_LEN];

@@ -168,7 +168,6 @@ static void cs_connect(struct cs *cs)
 	cs->retry_ms = 0;	     /* register at once */
 	cs->info_wanted = true;
 	cs_publish(cs); /* publish first, because registering may wait for totem */
-	cs_consensus_apply(cs, /* short_ms */ 0);
 	cs_config_update(cs);
 }
 
@@ -282,10 +281,6 @@ static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 	cs->now.late_cast_in_flight = cs->echo.late_in_flight;
 	liveness_msg_export(&cs->liveness_msg, clock_now_ms() - cs->interval_ms, &cs->now);
 	cs_publish(cs);
-	if (is_connected(cs) && mailbox->consensus_pending)
-		cs_consensus_apply(cs, mailbox->consensus_ms);
-	if (is_connected(cs) && mailbox->consensus_pending && cs->cmap.changed)
-		cs_config_update(cs);
 	if (is_connected(cs))
 		cs_kill_apply(cs, mailbox);
 	if (is_connected(cs) && cs->echo.want && !cs->now.syncing)
@@ -380,8 +375,6 @@ void *cs_thread_main(void *arg)
 			break;
 		cs_work(cs, &mailbox);
 	}
-	if (is_connected(cs) && cs->cmap.short_consensus_ms)
-		cs_consensus_apply(cs, /* short_ms */ 0);
 	cs_cmap_close(&cs->cmap);
 	cs_cpg_leave(cs);
 	cs_cpg_close(cs);

@@ -122,13 +122,6 @@ static void op_send_liveness(void *ctx, struct qd_liveness_msg message)
 	cs_send_liveness(d->cs, d->params.node_id, &message);
 }
 
-static void op_set_consensus(void *ctx, uint32_t short_ms)
-{
-	struct daemon *d = ctx;
-
-	cs_set_consensus(d->cs, short_ms);
-}
-
 static void on_corosync(int fd, void *data)
 {
 	struct daemon *d = data;
@@ -303,7 +296,6 @@ int engine_ops_open(struct daemon *d)
 		.score = heuristics_score,
 		.pet = daemon_watchdog_pet,
 		.send_liveness = op_send_liveness,
-		.set_consensus = op_set_consensus,
 		.self_fence = op_self_fence,
 		.exit = op_exit,
 		.log_message = op_log_message,

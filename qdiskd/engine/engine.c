@@ -95,9 +95,6 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 	case QD_ACT_SEND_LIVENESS:
 		p->send_liveness(p->ctx, a->liveness);
 		break;
-	case QD_ACT_SET_CONSENSUS:
-		p->set_consensus(p->ctx, a->consensus_ms);
-		break;
 	case QD_ACT_SELF_FENCE:
 		e->ended = true;
 		p->self_fence(p->ctx, a->reason);

@@ -14,14 +14,6 @@
  *	6600	Corosync forms the new membership. The master is declared dead, and fencing begins.
  *		The successor becomes master, and the membership is quorate.
  *
- * If the master loses power, and fast_failover is set:
- *
- *	1600	Corosync's consensus timeout is shortened to 401 ms.
- *	2200	The election of a successor begins. The winner waits.
- *	3000	eviction_timeout: the master is declared dead, and fencing begins.
- *	3400	Corosync forms the new membership. The successor becomes master, even if the
- *		fencing has not finished, and the membership is quorate.
- *
  * If only the master's path to the quorum disk hangs:
  *
  *	1550	The master reports the failure over corosync, so it is not declared dead.
@@ -311,8 +303,6 @@ uint32_t qd_default_eviction_timeout_ms(const struct qd_params *p)
 	/* Such a token timeout is too short to distinguish a dead node from a hanging path. */
 	if (p->token_ms < qd_min_eviction_timeout_ms(t, t->interval_ms))
 		return larger((uint32_t)qd_heartbeat_timeout_ms(t), p->token_ms);
-	if (p->fast_failover)
-		return p->token_ms;
 
 	/* The timeout must have passed when corosync drops a dead node, so that fencing can begin at
 	 * once. The peers notice the last sign of life up to an interval late, and corosync may have
@@ -327,20 +317,6 @@ static uint32_t eviction_timeout_ms(const struct resolver *l)
 	if (timings_are_explicit(&l->settings))
 		return (uint32_t)qd_heartbeat_timeout_ms(&l->params->timings);
 	return qd_default_eviction_timeout_ms(l->params);
-}
-
-/* State what fast_failover costs. With explicit timings, tko limits a pause in either case. */
-static void check_fast_failover(struct resolver *l)
-{
-	const struct qd_params *p = l->params;
-
-	if (!p->fast_failover || timings_are_explicit(&l->settings))
-		return;
-	finding_attribute_warning(l, "fast_failover",
-				  "a node that pauses for %u ms, or loses both the network and the "
-				  "quorum disk for that long, is fenced; without this setting, the "
-				  "cluster tolerates about %u ms",
-				  p->eviction_timeout_ms, p->token_ms + p->consensus_ms);
 }
 
 /* CMAN's users expect that a node without the disk is fenced. Other clusters are better off without a
@@ -417,7 +393,6 @@ static void resolve_timeouts(struct resolver *l)
 	uint32_t slowest_ms = 0;
 
 	p->eviction_timeout_ms = eviction_timeout_ms(l);
-	check_fast_failover(l);
 	p->path_timeout_ms = path_timeout_ms(l);
 	p->lease_ms = QD_LEASE_MS;
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
@@ -680,8 +655,7 @@ static void resolve_policy(struct resolver *l)
 
 	p->min_score = or_default(c->min_score, 0);
 	p->heuristic_count = c->heuristic_count;
-	p->fast_failover = or_default(c->fast_failover, 0) != 0;
-	p->waits_for_corosync = !p->fast_failover && !timings_are_explicit(&l->settings);
+	p->waits_for_corosync = !timings_are_explicit(&l->settings);
 	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
 	resolve_resets(c, p);
 	p->fencing = c->fence != QD_FENCE_OFF;

@@ -175,24 +175,6 @@ static uint64_t unresponsive_ms(const struct qd_state *s, uint32_t id)
 	return timings_allow_early_verdict(s, peer_of(s, id)) ? silent_ms(s, id) : 0;
 }
 
-bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms)
-{
-	const struct qd_peer *m = peer_of(s, id);
-	const struct peer_timings timings = advertised_timings(m, &s->params);
-
-	if (!peer_evicted(m) && (!heartbeats_expected(m) || qd_fencing_suspended(s, now_ms)))
-		return false;
-	if (timings.eviction_timeout_ms > s->params.token_ms)
-		return false;
-
-	/* Without the early verdict, a peer that resumes before its heartbeat_timeout would have stayed a
-	 * member, and a short consensus timeout must not take that away. */
-	if (timings.heartbeat_timeout_ms > s->params.token_ms &&
-	    !(s->params.fencing && timings_allow_early_verdict(s, m)))
-		return false;
-	return silent_ms(s, id) >= s->params.token_ms / 2;
-}
-
 /* Return true if another peer that is up lists node `id` as online. */
 static bool seen_by_others(const struct qd_state *s, uint32_t id)
 {

@@ -506,12 +506,6 @@ void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms);
  */
 bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id);
 
-/**
- * Return true if the peer has been silent for half of the token timeout, and will be declared dead
- * by the time that a membership without it can form, unless it gives a sign of life.
- */
-bool peer_is_dying(const struct qd_state *s, uint32_t id, uint64_t now_ms);
-
 /** Return true if the peer has been declared dead, is still silent, and is no longer a member. */
 bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);
 
@@ -585,11 +579,6 @@ bool partition_bids_early(const struct qd_state *s);
  * between partition_step() and elect_step().
  */
 void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
-
-/* ---- qdiskd/protocol/consensus.c ---- */
-
-/** Shorten or restore corosync's consensus timeout. Call this in every step, after liveness_send(). */
-void consensus_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
 
 /* ---- qdiskd/protocol/election.c ---- */
 

@@ -475,6 +475,5 @@ void qd_step_decide(struct qd_state *s, const struct qd_input *in, struct qd_act
 	if (s->finished)
 		return;
 	liveness_send(s, in->now_ms, out);
-	consensus_step(s, in->now_ms, out);
 	liveness_pet_watchdog(s, in, out);
 }

@@ -3,10 +3,10 @@
 # shellcheck disable=SC2034,SC2317	# bench.sh uses these variables and functions
 # peers.inc: the configurations that bench.sh compares. Each peer_NAME function starts two nodes with
 # Pacemaker, a service that prefers n1, and one kind of split-brain protection. All have corosync's
-# default token of 3000 ms. Other settings stay at their defaults too, unless the solution's manual
-# says otherwise.
+# default token of 3000 ms, except for qdisk_short_token. Other settings stay at their defaults too,
+# unless the solution's manual says otherwise.
 
-PEERS=(qdisk qdisk_fast two_node two_node_delay qnetd sbd fencing)
+PEERS=(qdisk qdisk_short_token two_node two_node_delay qnetd sbd fencing)
 ARBITER=$RIG_NET.254
 
 service_primitive() { primitive service ocf:heartbeat:Dummy state=/run/service.state monitor=2; }
@@ -53,9 +53,9 @@ peer_qdisk() {
 	for n in 1 2; do await 180 status_is $n '"\(.master) \(.safe)"' "1 true"; done
 }
 
-peer_qdisk_fast() {
+peer_qdisk_short_token() {
 	peer_qdisk
-	node_exec 1 qdisk-tool set fast_failover=1 --yes
+	node_exec 1 qdisk-tool set token=1500 --yes
 }
 
 # peer_two_node [name=value...]: the arguments are parameters of the fence device. Without a delay,

@@ -14,9 +14,9 @@ to=$2
 cd "$(dirname "$0")/../.."
 compgen -G "$cells/*.*.[0-9]*" > /dev/null || { echo "$cells contains no results; run 'make bench'" >&2; exit 1; }
 
-PEERS=(qdisk qdisk_fast two_node two_node_delay qnetd sbd fencing)
+PEERS=(qdisk qdisk_short_token two_node two_node_delay qnetd sbd fencing)
 declare -A LABEL=(
-	[qdisk]="quorum disk" [qdisk_fast]="disk, fast_failover" [two_node]="two_node, no delay"
+	[qdisk]="quorum disk" [qdisk_short_token]="disk, token=1500" [two_node]="two_node, no delay"
 	[two_node_delay]="two_node, 5 s delay" [qnetd]="qdevice+qnetd" [sbd]=sbd [fencing]="fencing alone"
 )
 
@@ -198,7 +198,7 @@ cat > "$to/report.md" << END
 # The quorum disk compared with other protections against split brain
 
 Two nodes run real $(corosync -v | sed -n "s/.*version '\([0-9.]*\)'.*/corosync \1/p") and $(pacemakerd --version | head -n 1) in namespaces of one machine
-($(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1), Linux $(uname -r | cut -d - -f 1)). All configurations have a token of 3000 ms. Every fault hits n1, which
+($(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1), Linux $(uname -r | cut -d - -f 1)). The token is 3000 ms unless a row names another. Every fault hits n1, which
 runs the service and is Pacemaker's DC and the quorum disk's master. tests/bench/bench.sh and peers.inc
 define each measurement, and \`make bench\` repeats it.
 $(omissions)
@@ -243,6 +243,6 @@ External Fencing Operation", reads the CIB again, and usually sleeps a second ti
 depends on a race within Pacemaker, so the rounds of one configuration differ by whole seconds.
 
 qdiskd therefore leaves the request to the controller if corosync has already dropped the node and the
-partition has quorum. With fast_failover, qdiskd usually asks before that, and the second sleep remains.
+partition has quorum.
 END
 echo "$to/report.md is written; copy its first block into man/qdisk-overview.7 and its second into README"

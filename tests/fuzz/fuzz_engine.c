@@ -186,12 +186,6 @@ static void op_send_liveness(void *ctx, struct qd_liveness_msg msg)
 	MUST(!w.ended);
 }
 
-static void op_set_consensus(void *ctx, uint32_t short_ms)
-{
-	(void)ctx;
-	MUST(short_ms < engine.state.params.consensus_ms);
-}
-
 static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
 	uint32_t offset, size;
@@ -250,7 +244,6 @@ static const struct qd_engine_ops ops = {
 	.score = op_score,
 	.pet = op_pet,
 	.send_liveness = op_send_liveness,
-	.set_consensus = op_set_consensus,
 	.self_fence = op_self_fence,
 	.exit = op_exit,
 	.log_message = op_log_message,

@@ -121,9 +121,6 @@ static void check_action(const struct qd_action *a, const struct qd_action *b)
 	case QD_ACT_EXIT:
 		MUST(a->status == b->status);
 		break;
-	case QD_ACT_SET_CONSENSUS:
-		MUST(a->consensus_ms == b->consensus_ms);
-		break;
 	case QD_ACT_UNREGISTER:
 	case QD_ACT_KILL_LOCAL_COROSYNC:
 	case QD_ACT_PET:

@@ -22,7 +22,6 @@ static void file_write(const struct sim_conf *conf, struct qd_config *c)
 	c->fence = QD_FENCE_AUTO;
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
 	c->min_score = c->reboot = c->allow_kill = QD_UNSET;
-	c->fast_failover = conf->fast_failover;
 	c->wait_for_last = conf->wait_for_last;
 	c->startup_fence_delay_ms = conf->startup_fence_delay_ms;
 	c->fence_delay_ms = QD_UNSET;
@@ -164,7 +163,6 @@ void sim_tasks_begin(struct sim_world *w)
 				     .outage_mode = w->setup.outage_mode };
 	if (w->setup.consensus_ms != qd_default_consensus_ms(w->setup.token_ms))
 		w->conf.consensus_ms = w->setup.consensus_ms;
-	w->conf.fast_failover = w->setup.fast_failover;
 	w->conf.wait_for_last = w->setup.wait_for_last;
 	w->conf.startup_fence_delay_ms = w->setup.startup_fence_delay_ms;
 	w->conf.one_file = habit(w, &w->plan, 500);
@@ -346,8 +344,7 @@ static void heuristic(struct sim_world *w, struct sim_node *n)
 {
 	(void)n;
 	w->conf.heuristic = !w->conf.heuristic;
-	w->conf.fast_failover = !w->conf.fast_failover; /* the same reload changes these */
-	w->conf.wait_for_last = !w->conf.wait_for_last;
+	w->conf.wait_for_last = !w->conf.wait_for_last; /* the same reload changes these */
 	w->conf.outage_mode = w->setup.outage_mode && sim_rng_chance(&w->plan, 500);
 }
 

@@ -214,7 +214,7 @@ void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *
 			 "is fenced by a node without the disk that may not do so");
 }
 
-/* no-eviction-of-silent-member: without fast_failover, `by` leaves a silent node to corosync. The
+/* no-eviction-of-silent-member: with default timings, `by` leaves a silent node to corosync. The
  * property applies if that node has been a member ever since its last heartbeat, at `heartbeat`. It
  * ends after vote_lifetime, when the assumption stalled-node-is-fenced takes precedence. */
 static void check_silent_member(struct sim_world *w, const struct sim_node *by,
@@ -222,7 +222,7 @@ static void check_silent_member(struct sim_world *w, const struct sim_node *by,
 {
 	const struct qd_state *s = &by->d.engine.state;
 
-	if (s->params.fast_failover || !qd_has(by->co.members & s->cs.members, victim->id))
+	if (!s->params.waits_for_corosync || !qd_has(by->co.members & s->cs.members, victim->id))
 		return;
 	if (victim->unprotected_at[by->index] >= heartbeat)
 		return;

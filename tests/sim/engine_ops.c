@@ -241,11 +241,6 @@ static void op_send_liveness(void *ctx, struct qd_liveness_msg liveness)
 	sim_cpg_set_liveness(node_of(ctx)->world, node_of(ctx), liveness);
 }
 
-static void op_set_consensus(void *ctx, uint32_t short_ms)
-{
-	sim_totem_set_consensus(node_of(ctx)->world, node_of(ctx), short_ms);
-}
-
 static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
 	struct sim_node *n = node_of(ctx);
@@ -349,7 +344,6 @@ void sim_engine_ops_init(struct sim_node *n)
 		.score = op_score,
 		.pet = op_pet,
 		.send_liveness = op_send_liveness,
-		.set_consensus = op_set_consensus,
 		.self_fence = op_self_fence,
 		.exit = op_exit,
 		.log_message = op_log,

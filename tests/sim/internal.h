@@ -196,8 +196,6 @@ bool sim_all_linked(const struct sim_world *w, sim_set set);
 
 /* totem.c */
 void sim_totem_change(struct sim_world *w, bool clean);
-/* Shorten the machine's consensus timeout, or restore it if `short_ms` is 0. */
-void sim_totem_set_consensus(struct sim_world *w, struct sim_node *n, uint32_t short_ms);
 void sim_totem_form(struct sim_world *w, const struct sim_event *event);
 void sim_totem_install(struct sim_world *w, struct sim_node *n, uint32_t gen);
 void sim_totem_regather(struct sim_world *w, struct sim_node *n, uint32_t gen);
@@ -488,6 +486,10 @@ struct sim_setup sim_stage_setup(uint32_t nodes);
 
 /* The same, but with the default timings and timeouts for a token of 3 seconds. */
 struct sim_setup sim_stage_default_times(uint32_t nodes);
+/* The same, but a silent node is dropped and declared dead after 3.4 s, which is 3 s before its
+ * heartbeat_timeout. A real daemon would derive a smaller tko, which narrows that gap to about one
+ * interval. The wide gap lets a scenario place events in it. */
+struct sim_setup sim_stage_early_verdict(uint32_t nodes);
 /* Initialize the world, boot all machines, and run until the cluster is healthy. */
 void sim_stage(struct sim_world *w, struct sim_setup setup);
 /* Initialize the world without booting a machine. */

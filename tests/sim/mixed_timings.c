@@ -19,8 +19,9 @@ void sim_times_draw(struct sim_world *w, struct sim_rng *rng, struct qd_params *
 		 qd_withdraw_timeout_ms(t) < p->device_timeout_ms ||
 		 qd_min_sync_timeout_ms(t) > p->sync_timeout_ms);
 
-	/* Each new set of timings also chooses the node's fast_failover. */
-	p->fast_failover = (t->tko + t->tko_up) % 2;
+	/* Some nodes set interval and tko while others do not. Only then can the early verdict hit
+	 * a member. */
+	p->waits_for_corosync = !w->setup.explicit_timings && (t->tko + t->tko_up) % 2 == 0;
 	sim_derive_timeouts(&w->setup, p);
 }
 

@@ -33,6 +33,14 @@ struct sim_setup sim_stage_default_times(uint32_t nodes)
 	return s;
 }
 
+struct sim_setup sim_stage_early_verdict(uint32_t nodes)
+{
+	struct sim_setup s = sim_stage_default_times(nodes);
+
+	s.consensus_ms = 400;
+	return s;
+}
+
 void sim_stage_empty(struct sim_world *w, struct sim_setup setup)
 {
 	sim_world_init(w, &setup);

@@ -22,7 +22,7 @@ static void config_draw(struct sim_rng *rng, const struct sim_setup *s, struct q
 	c->tko_up = unset_or(rng, 1, 4);
 	c->upgrade_wait = unset_or(rng, 1, 4);
 	c->master_wait = unset_or(rng, 2, 6);
-	c->path_timeout_ms = c->fast_failover = QD_UNSET;
+	c->path_timeout_ms = QD_UNSET;
 	c->votes = c->token_ms = c->expected_votes = QD_UNSET;
 	c->min_score = c->reboot = c->allow_kill = c->self_fence_on_timeout = QD_UNSET;
 	c->master_wins = !s->heuristics && sim_rng_chance(rng, 500);

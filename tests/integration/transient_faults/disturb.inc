@@ -71,9 +71,6 @@ path_slow() {
 # check for writes is made well before the end, so that it cannot lengthen the pause.
 node_is_paused() {
 	local writes
-	# With fast_failover, a pair tolerates a pause of 2.55 s; see qdisk-protocol(7), "The consensus timeout".
-	# shellcheck disable=SC2034	# used by everyday.sh
-	[[ $CONF_quorumd != *fast_failover* ]] || FAULT_SLACK_MS=40
 	node_freeze "$1"
 	fault_begins
 	nap 0.2 # let its writes in flight reach the disk

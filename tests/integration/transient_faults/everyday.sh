@@ -131,7 +131,7 @@ row_play() {
 	VERDICT=FAIL WHY="the cluster is not whole to begin with"
 	everybody_in || return
 	read -r own words <<< "$(roles "${@:3}")"
-	SEEN='' SETTLED=yes FAULT_OVER_MS=0 FAULT_SLACK_MS=$CONF_INTERVAL_MS
+	SEEN='' SETTLED=yes FAULT_OVER_MS=0
 	mark "row $1"
 	cost_begin
 	# shellcheck disable=SC2086	# a list of words
@@ -167,7 +167,7 @@ row_judge() {
 		VERDICT=ok
 	elif [ "$COST_LATE_MS" -gt "$CONF_INTERVAL_MS" ]; then
 		VERDICT=busy WHY="too busy to judge, a process waited $COST_LATE_MS ms for a processor: $WHY"
-	elif [ "$FAULT_OVER_MS" -gt "$FAULT_SLACK_MS" ]; then
+	elif [ "$FAULT_OVER_MS" -gt "$CONF_INTERVAL_MS" ]; then
 		VERDICT=busy WHY="too busy to judge, the disturbance lasted $FAULT_OVER_MS ms longer than it should: $WHY"
 	fi
 }
@@ -207,12 +207,6 @@ two_nodes() {
 	row_long "daemon of the master is killed, away for 5 s" "master, vote" master daemon_away master kill 5
 	row_long "daemon of the follower is killed, away for 5 s" "its vote" follower daemon_away follower kill 5
 	row_long "daemon of the follower stops, away for 5 s" "its vote" follower daemon_away follower stop 5
-}
-
-fast_failover() {
-	cluster_is 2 votes=1 votes_unset=1 'quorumd=fast_failover="1"'
-	row_long "follower stands still for 2.5 s, fast_failover" nothing follower node_is_paused follower 2.5
-	row_long "master stands still for 2.5 s, fast_failover" nothing master node_is_paused master 2.5
 }
 
 gateway() {
@@ -270,7 +264,6 @@ some_shut_down() {
 gateway
 two_nodes
 if [ -n "${RIG_LONG:-}" ]; then
-	fast_failover
 	some_shut_down
 	three_nodes
 	clocks_and_disks

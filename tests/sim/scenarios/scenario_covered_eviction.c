@@ -7,10 +7,9 @@
  * later, which is still within heartbeat_timeout, so node 2 keeps its incarnation. */
 static void evict_during_hanging_write(struct sim_world *w)
 {
-	struct sim_setup s = sim_stage_default_times(2);
+	struct sim_setup s = sim_stage_early_verdict(2);
 	struct sim_node *victim = &w->node[1];
 
-	s.fast_failover = true;
 	s.fence_ok_per_mille = 0;
 	sim_stage(w, s);
 	AWAIT(victim->own_writes, 20);

@@ -264,9 +264,9 @@ SCENARIO(checker_accepts_loss_of_quorum_in_outage_mode_until_the_daemon_reconnec
  * evicted. An unreadable slot could hide that notice, so the master sends no liveness acks. */
 SCENARIO(checker_accepts_watchdog_reset_if_an_unreadable_slot_prevents_liveness_acks)
 {
-	struct sim_setup s = sim_stage_default_times(4);
+	struct sim_setup s = sim_stage_early_verdict(4);
 
-	s.watchdog = s.fast_failover = true;
+	s.watchdog = true;
 	sim_stage(w, s);
 	sim_corosync_stop(w, &w->node[3], /* clean */ true);
 	for (uint32_t i = 0; i < 4; i++)

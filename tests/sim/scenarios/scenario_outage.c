@@ -531,16 +531,15 @@ SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
 
 	s.outage_mode = true;
 	s.fencing = false;
-	s.fast_failover = true; /* node 1 then reports its failed disk within a second */
 	sim_stage(w, s);
 	sim_stage_pass(w, 20 * SECOND);
 	sim_stage_networks(w, "ab");
 	sim_daemon_stop(w, restarts);
 	AWAIT(!restarts->running, 1000);
 	sim_daemon_start(w, restarts);
-	sim_stage_pass(w, 2 * SECOND);
-	disk_is_with(w, 2);
 	sim_stage_pass(w, SECOND);
+	disk_is_with(w, 2);
+	AWAIT(w->node[0].d.engine.state.liveness.msg.disk_failed, 1000);
 
 	/* The pause lets node 1 act on the report before it hears from the new daemon. */
 	sim_daemon_pause(w, restarts);

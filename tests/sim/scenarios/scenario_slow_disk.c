@@ -32,7 +32,6 @@ static struct sim_setup setup_of(uint32_t run)
 	struct sim_setup s = sim_stage_default_times(2 + run % 2);
 
 	s.seed = 1 + run;
-	s.fast_failover = run / 8 % 2;
 	s.outage_mode = true;
 	s.freezes = run / 4 % 2;
 	return s;
@@ -131,7 +130,10 @@ SCENARIO(disk_is_not_reported_as_failed_while_requests_take_up_to_300_ms)
 
 		struct sim_setup s = setup_of(i);
 
-		s.fast_failover = true; /* this setting has the shorter reporting delay */
+		/* A short consensus timeout, with the tko that follows from it, shortens the
+		 * reporting delay. */
+		s.consensus_ms = 400;
+		s.timings.tko = 16;
 		stage_slow(w, s, quorum_is_kept[i]);
 		reported_ms = state->liveness.disk_failure_reported_ms;
 		sim_stage_wait(w, 30000);

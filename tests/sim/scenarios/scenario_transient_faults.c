@@ -69,6 +69,17 @@ SCENARIO(path_hang_of_30_s_causes_no_fencing)
 	}
 }
 
+/* Configure tko and path_timeout on one node, with the values that are in effect. That node no
+ * longer leaves a silent member to corosync. */
+static void make_timings_explicit(struct sim_world *w, struct sim_node *n)
+{
+	n->want.waits_for_corosync = false;
+	sim_derive_timeouts(&w->setup, &n->want);
+	sim_reload(n);
+	sim_stage_pass(w, SECOND);
+	EXPECT(!n->d.engine.state.params.waits_for_corosync, "the reload has had no effect");
+}
+
 /* The node's services still run, and it may be in the middle of fencing another node. */
 SCENARIO(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 {
@@ -76,9 +87,10 @@ SCENARIO(node_with_killed_daemon_is_fenced_only_after_the_vote_lifetime)
 		const uint32_t i = run % 2;
 		struct sim_setup s = sim_stage_default_times(2);
 
-		s.fast_failover = run / 2;
 		s.stall_reset = false; /* nothing but fencing resets the node */
 		sim_stage(w, s);
+		if (run / 2)
+			make_timings_explicit(w, &w->node[1 - i]);
 		sim_daemon_kill(w, &w->node[i]);
 		expect_no_disruption(w, 15, 3);
 		sim_stage_pass(w, 5 * SECOND);
@@ -93,9 +105,14 @@ SCENARIO(node_with_hung_path_is_not_fenced_when_another_node_dies)
 	struct sim_setup s = sim_stage_default_times(3);
 
 	for (s.seed = 1; s.seed <= 20; s.seed++) {
-		s.fast_failover = s.seed <= 10;
+		/* In these runs, both nodes are still members after their eviction_timeout. */
+		const bool late = s.seed <= 10;
+
+		s.consensus_ms = late ? 6000 : 3600;
 		sim_stage(w, s);
-		w->node[1].hang_until = in_seconds(w, 6);
+		if (late)
+			make_timings_explicit(w, &w->node[0]);
+		w->node[1].hang_until = in_seconds(w, late ? 8 : 6);
 		sim_power_off(w, &w->node[2], "dies");
 		sim_stage_pass(w, 60 * SECOND);
 		EXPECT(machines_off(w) == 4, "the living one is fenced");
@@ -256,7 +273,6 @@ SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
-	s.fast_failover = true;
 	s.fence_ok_per_mille = 0;
 	for (s.seed = 1; s.seed <= 10; s.seed++) {
 		sim_stage(w, s);
@@ -266,25 +282,6 @@ SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 		sim_stage_pass(w, SECOND);
 		expect_no_disruption(w, 5, 7);
 		EXPECT(sim_master(w) == &w->node[0], "it is replaced though it lives");
-	}
-}
-
-SCENARIO(node_that_dies_is_fenced_after_the_token_with_fast_failover)
-{
-	struct sim_setup s = sim_stage_default_times(2);
-
-	s.fast_failover = true;
-	for (uint32_t i = 0; i < 2; i++) {
-		uint64_t begin, at;
-
-		sim_stage(w, s);
-		begin = w->now;
-		sim_power_off(w, &w->node[i], "dies");
-		sim_stage_pass(w, 20 * SECOND);
-		at = sim_stage_log_time(w, QD_LOGMSG_FENCE_START, 0, begin);
-		EXPECT(at >= begin + 2700000 && at <= begin + 3400000,
-		       "fencing does not begin with the token's end");
-		EXPECT(sim_all_quorate(w, 2u >> i), "the survivor is not quorate");
 	}
 }
 
@@ -354,7 +351,6 @@ SCENARIO(master_that_recovers_during_its_replacement_causes_no_split_brain)
 
 	s.fence_min_ms = s.fence_max_ms = 12000;
 	s.consensus_ms = 1000;
-	s.fast_failover = true;
 	for (s.seed = 1; s.seed <= 8; s.seed++) {
 		for (uint32_t back_ms = 3900; back_ms < 6700; back_ms += 20) {
 			sim_stage(w, s);

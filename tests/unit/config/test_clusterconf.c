@@ -78,7 +78,6 @@ static const struct row rows[] = {
 	FLAG_ROW(allow_kill),
 	FLAG_ROW(master_wins),
 	FLAG_ROW(watchdog_outside),
-	FLAG_ROW(fast_failover),
 	FLAG_ROW(wait_for_last),
 	{ "quorumd",
 	  "fence",

@@ -95,7 +95,6 @@ static const struct row {
 	{ "quorumd", "fence", { "auto", "poison_pill", "none" }, { "maybe", "often" } },
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
 	{ "quorumd", "watchdog_outside", { "0", "1" }, { "2", "maybe" } },
-	{ "quorumd", "fast_failover", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "wait_for_last", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "outage_mode", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "startup_fence_delay", { "0", "never" }, { "3601s", "always" } },

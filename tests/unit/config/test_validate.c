@@ -26,7 +26,6 @@ static const struct {
 	WRONG(min_score, BIG, "min_score"),
 	WRONG(reboot, BIG, "reboot"),
 	WRONG(watchdog_outside, BIG, "watchdog_outside"),
-	WRONG(fast_failover, BIG, "fast_failover"),
 	WRONG(wait_for_last, BIG, "wait_for_last"),
 	WRONG(self_fence_on_timeout, BIG, "io_timeout"),
 	WRONG(fence, BIG, "fence"),

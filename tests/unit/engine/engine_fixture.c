@@ -147,11 +147,6 @@ static void op_send_liveness(void *ctx, struct qd_liveness_msg msg)
 	w.liveness_msgs++;
 }
 
-static void op_set_consensus(void *ctx, uint32_t short_ms)
-{
-	(void)ctx, (void)short_ms;
-}
-
 static void op_self_fence(void *ctx, enum qd_self_fence reason)
 {
 	(void)ctx;
@@ -211,7 +206,6 @@ static const struct qd_engine_ops ops = {
 	.score = op_score,
 	.pet = op_pet,
 	.send_liveness = op_send_liveness,
-	.set_consensus = op_set_consensus,
 	.self_fence = op_self_fence,
 	.exit = op_exit,
 	.log_message = op_log_message,

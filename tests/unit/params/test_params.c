@@ -73,9 +73,6 @@ TEST(watchdog_timeout_is_rounded_up_to_whole_seconds, three)
 	assert_accepted();
 	assert_true(params.watchdog && params.self_fence_on_timeout);
 	assert_int_equal(qd_watchdog_timeout_s(&params), 7); /* 6.6 s */
-	config.fast_failover = 1;
-	assert_accepted();
-	assert_int_equal(qd_watchdog_timeout_s(&params), 4); /* 3.4 s */
 	explicit_timings();
 	assert_accepted();
 	assert_int_equal(qd_watchdog_timeout_s(&params), 2); /* 2.0 s */

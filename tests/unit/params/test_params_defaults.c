@@ -83,19 +83,6 @@ TEST(silent_member_is_left_to_corosync_by_default, two)
 {
 	assert_accepted();
 	assert_true(params.waits_for_corosync);
-	assert_int_equal(qd_short_consensus_ms(&params), 0);
-	assert_false(found(QD_SEV_WARNING, (const char *const[]){ "fast_failover", NULL }));
-}
-
-TEST(fast_failover_gives_the_verdict_at_the_token_and_states_its_cost, two)
-{
-	config.fast_failover = 1;
-	assert_accepted();
-	assert_false(params.waits_for_corosync);
-	assert_int_equal(params.token_ms, 3000);
-	assert_int_equal(params.eviction_timeout_ms, 3000);
-	assert_int_equal(qd_short_consensus_ms(&params), 401);
-	assert_finding(QD_SEV_WARNING, "pauses for 3000 ms", "tolerates about 6600 ms");
 }
 
 TEST(eviction_timeout_ends_before_the_membership_with_a_short_consensus, two)

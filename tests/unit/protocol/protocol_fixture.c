@@ -263,9 +263,6 @@ static void action_done(const struct qd_action *a)
 		m.liveness_msgs[a->liveness.disk_failed]++;
 		m.liveness_msg = a->liveness;
 		break;
-	case QD_ACT_SET_CONSENSUS:
-		m.short_consensus_ms = a->consensus_ms;
-		break;
 	case QD_ACT_SELF_FENCE:
 		m.self_fence = (int)a->reason;
 		break;

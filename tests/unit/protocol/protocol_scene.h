@@ -39,7 +39,6 @@ struct rules {
 	unsigned evictions;	 /* notices that were new or changed when this node wrote them */
 	unsigned cman_evictions; /* writes to the slots of CMAN peers */
 	unsigned kills, fences, pets, own_writes, unregisters, local_corosync_kills;
-	uint32_t short_consensus_ms;	    /* the last value requested with QD_ACT_SET_CONSENSUS */
 	struct qd_eviction_notice eviction; /* the latest of those notices; survives a reset */
 	uint64_t fenced_incarnation; /* target of the latest fencing request; survives a reset */
 	int self_fence, exit;	     /* the reason and the exit status; -1 if not requested */

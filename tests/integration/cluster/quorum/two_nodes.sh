@@ -171,10 +171,6 @@ restarted_daemon_does_not_unfence_its_node_again() {
 	told "$f"
 }
 
-consensus_is_restored() {
-	[[ $(node_exec "$1" corosync-cmapctl -g runtime.config.totem.consensus) == *"= $CONF_CONSENSUS_MS" ]]
-}
-
 split_is_won_by_the_master() {
 	local m
 	m=$(master_of 1)
@@ -185,8 +181,6 @@ split_is_won_by_the_master() {
 	status_has "$(others "$m")" '{ "safe": false, "verdict": "HAS NO QUORUM on this node.", "visible": [1, 2], "master": '"$m"' }'
 	rig_heal
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree
-	await 15 consensus_is_restored 1
-	await 15 consensus_is_restored 2
 	in_order hooked "$(others "$m")" <<- END
 		: this node is no longer quorate
 		: the corosync membership is now: n1 n2
