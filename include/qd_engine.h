@@ -78,10 +78,8 @@ struct qd_engine_ops {
 	void (*fence)(void *ctx, uint32_t node_id, uint64_t incarnation);
 	/** Return the current score and its maximum, as qd_score_sum() does. */
 	void (*score)(void *ctx, uint32_t *ret_score, uint32_t *ret_max);
-	/**
-	 * Pet the watchdog, arming it if necessary. Return its timeout in ms, or 0 if not armed.
-	 */
-	uint32_t (*pet)(void *ctx);
+	/** Pet the watchdog, arming it if necessary. */
+	void (*pet)(void *ctx);
 	/**
 	 * Send a liveness message to the other members, and repeat it until the next call. A
 	 * message whose fields are all 0 ends the repetition.
@@ -184,7 +182,6 @@ struct qd_engine {
 	/* Measurements. The write statistics cover this node's slot only, and include failures. */
 	uint32_t read_us, write_us; /* latency of the most recently completed read and write */
 	uint64_t write_us_sum;	    /* total latency of the write_count writes */
-	uint32_t watchdog_ms;	    /* timeout of the armed watchdog; 0 if it is not armed */
 	uint64_t write_count;
 	/* Totals since the start. `cycles` includes the immediate ones. `late_ticks` counts the
 	 * ticks that were skipped or that found the previous cycle late. */
@@ -360,10 +357,8 @@ void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incar
 /**
  * Submit a request to fence a node. The caller must have checked that the user is authorized. The
  * request is ignored unless qd_fence_check() returns QD_FENCE_STATUS_ALLOWED.
- *
- * @param poison_pill  true to use poison-pill fencing, regardless of the fence= setting
  */
-void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill);
+void qd_engine_fence(struct qd_engine *engine, uint32_t node_id);
 
 /**
  * Begin or end a maintenance window. The peers learn of it from this node's status block.

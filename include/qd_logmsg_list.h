@@ -166,12 +166,6 @@ LOGMSG(FENCE_UNDEFINED, WARNING, "fencing-failed",
 LOGMSG(FENCE_LEFT, WARNING, NULL,
        "node %N is not fenced by this node, because Pacemaker is not running here; that is left to "
        "a node on which it runs")
-/* Poison-pill fencing cannot rely on the node's watchdog. The watchdog was not seen armed, or the
- * node may be petting it indefinitely because it assumes that the disk has failed for all nodes. */
-LOGMSG(FENCE_UNARMED, ERR, "fencing-failed",
-       "cannot fence node %N by poison pill: it was not seen with an armed watchdog, or may "
-       "still be petting it after a disk outage. Power it off, then run 'qdisk-tool fence-ack "
-       "%N'")
 /* The node has written a heartbeat after its fencing succeeded. */
 LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
        "node %N is still writing heartbeats although it was reported as fenced; fencing it "

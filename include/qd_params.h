@@ -73,15 +73,17 @@ static inline uint32_t qd_activity_watch_ms(uint32_t interval_ms)
  *
  * @return eviction_timeout + 2 * interval, in milliseconds
  */
-static inline uint32_t qd_watchdog_timeout_ms(const struct qd_params *params)
+static inline uint32_t qd_watchdog_timeout_ms(uint64_t eviction_timeout_ms, uint64_t interval_ms)
 {
-	return params->eviction_timeout_ms + 2 * params->timings.interval_ms;
+	return (uint32_t)(eviction_timeout_ms + 2 * interval_ms);
 }
 
 /** Return qd_watchdog_timeout_ms() rounded up to whole seconds, the unit of watchdog devices. */
 static inline uint32_t qd_watchdog_timeout_s(const struct qd_params *params)
 {
-	return (qd_watchdog_timeout_ms(params) + 999) / 1000;
+	return (qd_watchdog_timeout_ms(params->eviction_timeout_ms, params->timings.interval_ms) +
+		999) /
+	       1000;
 }
 
 /**

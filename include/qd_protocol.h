@@ -45,7 +45,7 @@ enum qd_input_type {
 	QD_INPUT_COROSYNC,     /* corosync's state has changed */
 	QD_INPUT_TIMER,	       /* the time qd_state.wake_ms has been reached */
 	QD_INPUT_FENCE_RESULT, /* a fencing operation has finished: `fenced` */
-	/* An authorized user requests that a node be fenced: `fenced_node`, `poison_pill`. */
+	/* An authorized user requests that a node be fenced: `fenced_node`. */
 	QD_INPUT_FENCE_REQUEST,
 	/* New parameters take effect: `params`. They may add any node, but may remove only nodes
 	 * for which qd_may_remove() returns true. */
@@ -123,7 +123,7 @@ struct qd_fencing_input {
 	 * forgets all confirmations when it restarts. */
 	qd_mask forgotten;
 	/* A success of Pacemaker's fencing does not prove that the victim has stopped, so outage mode is
-	 * not used. Storage fencing leaves the victim running, and sbd, a watchdog or a poison pill rely
+	 * not used. Storage fencing leaves the victim running, and sbd or a watchdog relies
 	 * on its loss of quorum or of the disk. */
 	bool may_leave_running;
 	bool freezes; /* Pacemaker's no-quorum-policy is "freeze" */
@@ -165,8 +165,6 @@ struct qd_input {
 	/* The set of all slots on the disk, if the read has covered them. If this is 0, only the
 	 * slots of the configured nodes are valid. */
 	qd_mask disk_slots;
-	/* The armed watchdog's timeout, to be recorded in the status block; 0 if not armed. */
-	uint32_t watchdog_ms;
 
 	/* For QD_INPUT_WRITTEN. */
 	enum qd_io wrote;
@@ -177,9 +175,6 @@ struct qd_input {
 	uint64_t fenced_incarnation;
 	enum qd_fence_result fenced;
 	bool first_hand; /* see qd_needs_first_hand_news() */
-
-	/* For QD_INPUT_FENCE_REQUEST, whose target is `fenced_node`. */
-	bool poison_pill; /* use poison-pill fencing, regardless of the fence= setting */
 
 	/* For QD_INPUT_MAINTENANCE: the length of the window, at most QD_MAINTENANCE_MAX_S. 0 ends
 	 * the current window. */
@@ -443,8 +438,8 @@ bool qd_shutdown_recorded(const struct qd_state *state);
 /**
  * Check, at the end of a shutdown, whether the watchdog may be disarmed.
  *
- * @return true if no peer can still rely on the watchdog for poison-pill fencing, because the
- *         shutdown record has been written or the node is ready for outage mode
+ * @return true if the stop has withdrawn the vote and unregistered the quorum device, whether or not
+ *         the shutdown record could be written
  */
 bool qd_may_disarm(const struct qd_state *state);
 
@@ -472,21 +467,16 @@ enum qd_fence_status {
 	QD_FENCE_STATUS_UNSEEN,	      /* no valid block has been read from the node's slot */
 	QD_FENCE_STATUS_OFF,	      /* fencing is disabled by fence="none" */
 	QD_FENCE_STATUS_UNDEFINED,    /* the node has no fence method */
-	/* Poison-pill fencing is impossible, because the node's watchdog is not known to be
-	 * armed. */
-	QD_FENCE_STATUS_UNARMED,
-	QD_FENCE_STATUS_TURN_OVER, /* this master is passing the turn to another partition */
+	QD_FENCE_STATUS_TURN_OVER,    /* this master is passing the turn to another partition */
 };
 
 /**
  * Check whether this node would accept a request to fence another node now.
  * See qdisk-protocol(7), "Fencing".
  *
- * @param node_id      the target; any value is allowed
- * @param poison_pill  true to ask for poison-pill fencing, regardless of the fence= setting
+ * @param node_id  the target; any value is allowed
  */
-enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_id,
-				    bool poison_pill);
+enum qd_fence_status qd_fence_check(const struct qd_state *state, uint32_t node_id);
 
 /**
  * Check whether a peer may still be running, in which case an administrator must not confirm that
@@ -574,7 +564,7 @@ static inline bool qd_peer_evicted(const struct qd_peer *peer)
 /** Return true if this node has a fencing operation in progress against the peer. */
 static inline bool qd_peer_being_fenced(const struct qd_peer *peer)
 {
-	return peer->fence_op == QD_FENCE_OP_AGENT || peer->fence_op == QD_FENCE_OP_POISON_PILL;
+	return peer->fence_op == QD_FENCE_OP_AGENT;
 }
 
 /**

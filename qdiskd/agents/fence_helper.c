@@ -212,10 +212,8 @@ static void verdict_print(const struct subject *t, const char *name, enum fence_
 		(void)printf("%s CANNOT BE FENCED from this node\n", name);
 	else if (outcome == FENCE_UNDEFINED && !t->pacemaker)
 		(void)printf(
-			"%s: NO FENCE METHOD is configured for qdiskd; %s\n", name,
-			t->config->fence == QD_FENCE_POISON_PILL
-				? "fence=\"poison_pill\" needs none"
-				: "the node can be fenced only if Pacemaker has a device for it");
+			"%s: NO FENCE METHOD is configured for qdiskd; the node can be fenced only if Pacemaker has a device for it\n",
+			name);
 	else
 		(void)printf("it is NOT KNOWN whether %s can be fenced\n", name);
 }
@@ -258,8 +256,7 @@ static void node_test(struct subject *t, uint32_t id, const char *name)
 	(void)snprintf(id_text, sizeof(id_text), "%u", id);
 	fence_client_tested(STATUS_SOCKET, id_text, outcome, problem);
 	t->tested++;
-	t->passed += outcome == FENCE_SUCCEEDED || (outcome == FENCE_UNDEFINED && !t->pacemaker &&
-						    t->config->fence == QD_FENCE_POISON_PILL);
+	t->passed += outcome == FENCE_SUCCEEDED;
 }
 
 /* A node can be named as in corosync.conf, as in Pacemaker, or by its ID. */

@@ -9,7 +9,7 @@
 static const char head[] =
 	"<?xml version=\"1.0\" ?>\n"
 	"<resource-agent name=\"fence_qdisk\" shortdesc=\"Fence agent that cooperates with the quorum disk daemon\">\n"
-	"<longdesc>fence_qdisk lets Pacemaker use the fence methods in cluster.conf. It joins the operation that qdiskd starts when a node fails, so that the node is fenced only once. With method=poison_pill, qdiskd writes a poison pill to the quorum disk and waits until the watchdog must have reset the node.</longdesc>\n"
+	"<longdesc>fence_qdisk lets Pacemaker use the fence methods in cluster.conf. It joins the operation that qdiskd starts when a node fails, so that the node is fenced only once.</longdesc>\n"
 	"<vendor-url>qdisk(5)</vendor-url>\n"
 	"<parameters>\n";
 
@@ -20,10 +20,6 @@ static const struct parameter {
 	  "type=\"string\" default=\"reboot\" /", "Fencing action" },
 	{ "plug", "required=\"1\" obsoletes=\"port\"", "-n, --plug=[node]", "type=\"string\" /",
 	  "Name or ID of the node, as in corosync.conf" },
-	{ "method", "required=\"0\"", "-m, --method=[method]",
-	  "type=\"select\" default=\"configured\">\n\t\t\t<option value=\"configured\" />\n"
-	  "\t\t\t<option value=\"poison_pill\" />\n\t\t</content",
-	  "Use the fence setting of qdiskd (configured), or always a poison pill" },
 	{ "timeout", "required=\"0\"", "-t, --timeout=[seconds]", "type=\"second\" /",
 	  "How long to wait for the outcome; by default, as long as qdiskd is fencing" },
 	{ "socket_path", "required=\"0\"", "-S, --socket-path=[path]",

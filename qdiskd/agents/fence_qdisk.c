@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * fence_qdisk: the fence agent through which Pacemaker reaches the fence methods in cluster.conf and
- * the poison pill. See fence_qdisk(8).
+ * fence_qdisk: the fence agent through which Pacemaker reaches the fence methods in cluster.conf.
+ * See fence_qdisk(8).
  *
  * The master of the quorum disk starts to fence a dead node before corosync has noticed the
  * failure. This agent joins that operation and reports its outcome, so that the node is fenced only
@@ -35,7 +35,7 @@
 enum { DONE = 0, FAILED = 1, OFF = 2 }; /* exit codes of fence agents */
 
 struct parameters {
-	char action[VALUE_MAX], plug[VALUE_MAX], method[VALUE_MAX], socket[VALUE_MAX];
+	char action[VALUE_MAX], plug[VALUE_MAX], socket[VALUE_MAX];
 	char timeout[VALUE_MAX], nodename[VALUE_MAX];
 	unsigned timeout_s;   /* 0 if `timeout` was not given */
 	uint64_t incarnation; /* of the node to fence; 0 if it is not known */
@@ -158,15 +158,13 @@ static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
  * Have qdiskd fence the node. Wait until the node is fenced, or until an attempt that was joined or
  * requested has failed. If this node may not fence yet, repeat the request, because an election may
  * change that. If qdiskd is gone, or leaves the operation to the caller (the reply "yours"), run
- * the fence methods here; that is not possible for poison-pill fencing.
+ * the fence methods here.
  *
  * Unless a timeout was given, the wait for an operation in progress is unlimited: qdiskd has a
  * timeout for its agents, and Pacemaker has one for this agent.
  */
 static int fence(struct parameters *p)
 {
-	const bool poison_pill = is(p->method, "poison_pill");
-	const char *begin = poison_pill ? "fence-poison-pill" : "fence";
 	const uint64_t limit_ms = 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
 	uint64_t end_ms = clock_now_ms() + limit_ms, answered_ms = clock_now_ms();
 	bool joined = false;
@@ -175,7 +173,7 @@ static int fence(struct parameters *p)
 		const char *reason, *answer;
 
 		answer = joined ? ask(p, "fence-wait", p->plug, &reason)
-				: ask_with_incarnation(p, begin, p->plug, &reason);
+				: ask_with_incarnation(p, "fence", p->plug, &reason);
 		if (is(answer, "done"))
 			return DONE;
 		if (is(answer, "refused"))
@@ -184,7 +182,7 @@ static int fence(struct parameters *p)
 			return fail(
 				p->plug,
 				"qdiskd failed to fence the node, which may still be running; see 'journalctl -u qdiskd'");
-		if (!poison_pill && (is(answer, "yours") || daemon_is_gone(answer, &answered_ms))) {
+		if (is(answer, "yours") || daemon_is_gone(answer, &answered_ms)) {
 			int rc = fence_here(p);
 
 			if (rc >= 0)
@@ -230,7 +228,7 @@ static int list(const struct parameters *p, bool show)
 	int r = tool_ask(p->socket, "fence-list", LIST_MS, reply, sizeof(reply));
 
 	/* Pacemaker uses a device only for the nodes that it lists, also while qdiskd is down. */
-	if (r < 0 && (is(p->method, "poison_pill") || !fence_local_list(reply, sizeof(reply)))) {
+	if (r < 0 && !fence_local_list(reply, sizeof(reply))) {
 		r = tool_ask(p->socket, "fence-list", REQUEST_TIMEOUT_MS - LIST_MS, reply,
 			     sizeof(reply));
 		if (r < 0)
@@ -254,7 +252,6 @@ static char *value_of(struct parameters *p, const char *name)
 {
 	return is(name, "action") || is(name, "option") ? p->action
 	       : is(name, "plug") || is(name, "port")	? p->plug
-	       : is(name, "method")			? p->method
 	       : is(name, "timeout")			? p->timeout
 	       : is(name, "nodename")			? p->nodename
 	       : strncmp(name, "socket", 6) == 0	? p->socket
@@ -295,14 +292,12 @@ static void usage(FILE *out)
 {
 	(void)fprintf(
 		out,
-		"usage: fence_qdisk [-o ACTION] [-n NODE] [-m configured|poison_pill] [-t SECONDS]\n"
+		"usage: fence_qdisk [-o ACTION] [-n NODE] [-t SECONDS]\n"
 		"                   [-S SOCKET] [-v] [-h] [-V]\n"
 		"\n"
 		"  -o, --action=ACTION  reboot (default) or off: fence the node; or on,\n"
 		"                       status, list, monitor, metadata, validate-all\n"
 		"  -n, --plug=NODE      name or ID of the node\n"
-		"  -m, --method=METHOD  configured (default): qdiskd's fence setting;\n"
-		"                       poison_pill: a poison pill over the quorum disk\n"
 		"  -t, --timeout=SECONDS\n"
 		"                       how long to wait for the outcome (default: as long as\n"
 		"                       qdiskd is fencing, otherwise %u)\n"
@@ -322,7 +317,6 @@ static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
 	static const struct option longs[] = {
 		{ "action", required_argument, NULL, 'o' },
 		{ "plug", required_argument, NULL, 'n' },
-		{ "method", required_argument, NULL, 'm' },
 		{ "timeout", required_argument, NULL, 't' },
 		{ "socket-path", required_argument, NULL, 'S' },
 		{ "verbose", no_argument, NULL, 'v' },
@@ -333,7 +327,7 @@ static void command_line_read(int argc, char **argv, char lines[LINES_MAX])
 	const struct option *o;
 	int c;
 
-	while ((c = getopt_long(argc, argv, "o:n:m:t:S:vhV", longs, NULL)) != -1) {
+	while ((c = getopt_long(argc, argv, "o:n:t:S:vhV", longs, NULL)) != -1) {
 		for (o = longs; o->name && o->val != c;)
 			o++;
 		if (c == 'V') {
@@ -355,8 +349,6 @@ static const char *parameters_validate(struct parameters *p, bool needs_plug)
 {
 	if (p->timeout[0] && !tool_number(p->timeout, 1, 86400, &p->timeout_s))
 		return "timeout must be given in whole seconds, from 1 to 86400";
-	if (!is(p->method, "configured") && !is(p->method, "poison_pill"))
-		return "method must be 'configured' or 'poison_pill'";
 	if (needs_plug && !p->plug[0])
 		return "no node was specified; use --plug or plug=";
 	return NULL;
@@ -364,9 +356,7 @@ static const char *parameters_validate(struct parameters *p, bool needs_plug)
 
 int main(int argc, char **argv)
 {
-	struct parameters p = { .action = "reboot",
-				.method = "configured",
-				.socket = STATUS_SOCKET };
+	struct parameters p = { .action = "reboot", .socket = STATUS_SOCKET };
 	static char lines[LINES_MAX];
 	const char *reason;
 	bool fences;

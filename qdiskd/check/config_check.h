@@ -79,7 +79,7 @@ struct check_inputs {
 	const char *loopback_name, *loopback_address;
 	bool pacemaker;	  /* this node has a Pacemaker CIB */
 	bool stonith_off; /* the CIB sets stonith-enabled=false */
-	bool fence_qdisk; /* the CIB has a fence_qdisk device other than for poison-pill fencing */
+	bool fence_qdisk; /* the CIB has a fence_qdisk device */
 	bool fence_none;  /* Pacemaker has fencing enabled, but neither a fence device nor sbd */
 	/* Findings about this host and its fence agents, which are copied into the report. NULL if
 	 * the host was not inspected. */

@@ -171,10 +171,8 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "scheduler", UNUSED(PRIORITY) },
 	{ "quorumd", "priority", UNUSED(PRIORITY) },
 	{ "quorumd", "status_file", AS_PATH, CONFIG(status_file), 0, 0, "-", NULL },
-	{ "quorumd", "fence",
-	  WORD(CONFIG(fence), QD_FENCE_OFF, "auto, pacemaker, agents, poison_pill, none") },
+	{ "quorumd", "fence", WORD(CONFIG(fence), QD_FENCE_OFF, "auto, pacemaker, agents, none") },
 	{ "quorumd", "watchdog", PATH(CONFIG(watchdog)) },
-	{ "quorumd", "watchdog_outside", FLAG(CONFIG(watchdog_outside)) },
 	{ "quorumd", "use_uptime", UNUSED(": qdiskd never uses the wall clock for timeouts") },
 	{ "quorumd", "log_level",
 	  UNUSED(": use syslog_priority and logfile_priority in the logging section "

@@ -257,7 +257,6 @@ static int read_once(struct cmap_reader *r)
 	r->config->has_disk = key_exists(r, "quorum.device.qdisk.label") ||
 			      key_exists(r, "quorum.device.qdisk.device");
 	r->config->sbd_watchdog_ms = sbd_ms ? sbd_ms : cs_sbd_read();
-	r->config->virtual_machine = host_is_virtual();
 	r->config->proxmox = host_is_proxmox();
 	return rc;
 }

@@ -38,7 +38,6 @@ struct word {
 	const char *word;
 	size_t (*handler)(const struct request *q);
 	bool begin;		     /* start the operation; if false, only report its progress */
-	bool poison_pill;	     /* use poison-pill fencing */
 	enum qd_fence_result result; /* the result to record for an external fencing operation */
 };
 
@@ -202,7 +201,6 @@ static const char *answer_word(enum qd_fence_status answer)
 	case QD_FENCE_STATUS_UNSEEN:
 	case QD_FENCE_STATUS_OFF:
 	case QD_FENCE_STATUS_UNDEFINED:
-	case QD_FENCE_STATUS_UNARMED:
 	case QD_FENCE_STATUS_TURN_OVER: /* a waiting client would delay the other partition */
 		break;
 	}
@@ -229,30 +227,20 @@ static size_t reject_circular(const struct request *q)
 
 /*
  * Return true if a fencing operation is running and the client can wait for it without a deadlock.
- * Poison-pill fencing, whether running or due at the next tick, needs no agent and is always safe.
  * As a side effect, record the request.
  */
 static bool may_wait(const struct request *q, enum qd_fence_status answer)
 {
-	const struct qd_peer *m;
-
 	if (answer != QD_FENCE_STATUS_IN_PROGRESS)
 		return false;
-	m = &q->d->engine.state.peer[q->id - 1];
 	request_record(q);
-	if (fence_awaited(&q->d->fence, q->id, daemon_now_ms()))
-		return true;
-	if (m->fence_op == QD_FENCE_OP_POISON_PILL)
-		return true;
-
-	/* Poison-pill fencing starts at the next tick. */
-	return m->fence_request == QD_FENCE_REQUEST_POISON_PILL;
+	return fence_awaited(&q->d->fence, q->id, daemon_now_ms());
 }
 
 /* Return true if the daemon cannot fence the node, although the node's methods could. */
 static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_status answer)
 {
-	if (q->command->poison_pill || !qd_config_fences_with_methods(&q->d->config, q->id))
+	if (!qd_config_fences_with_methods(&q->d->config, q->id))
 		return false;
 
 	/* The node may have rejoined without qdiskd, and then has no incarnation to evict. */
@@ -280,8 +268,7 @@ static size_t reply_caller_fences(const struct request *q, enum qd_fence_status 
 static size_t on_fence(const struct request *q)
 {
 	struct qd_engine *engine = &q->d->engine;
-	enum qd_fence_status answer =
-		qd_fence_check(&engine->state, q->id, q->command->poison_pill);
+	enum qd_fence_status answer = qd_fence_check(&engine->state, q->id);
 	char reason[QD_NODE_NAME_LEN + 200];
 
 	if (reboot_evidence(q) != QD_NOT_REBOOTED)
@@ -303,8 +290,8 @@ static size_t on_fence(const struct request *q)
 	if (answer == QD_FENCE_STATUS_ALLOWED && q->command->begin) {
 		events_fence_requested(q->d, q->id);
 		action_record(q);
-		qd_engine_fence(engine, q->id, q->command->poison_pill);
-		answer = qd_fence_check(&engine->state, q->id, q->command->poison_pill);
+		qd_engine_fence(engine, q->id);
+		answer = qd_fence_check(&engine->state, q->id);
 	}
 	if (answer == QD_FENCE_STATUS_IN_PROGRESS && !may_wait(q, answer))
 		return reject_circular(q);
@@ -316,7 +303,7 @@ static size_t on_fence(const struct request *q)
 static size_t on_fence_power(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	enum qd_fence_status answer = qd_fence_check(s, q->id, false);
+	enum qd_fence_status answer = qd_fence_check(s, q->id);
 
 	if (answer == QD_FENCE_STATUS_NO_SUCH_NODE)
 		return refuse(q, answer);
@@ -505,9 +492,8 @@ static const char *confirmation_refusal(const struct request *q)
 static void confirmation_apply(const struct request *q)
 {
 	const struct qd_state *s = &q->d->engine.state;
-	const bool known =
-		qd_fence_check(s, q->id, /* poison_pill */ false) == QD_FENCE_STATUS_DONE &&
-		!qd_peer_awaited(s, q->id) && fencing_confirmation_stands(q->d, q->id);
+	const bool known = qd_fence_check(s, q->id) == QD_FENCE_STATUS_DONE &&
+			   !qd_peer_awaited(s, q->id) && fencing_confirmation_stands(q->d, q->id);
 
 	fencing_confirmed(q->d, q->id);
 	if (known)
@@ -649,10 +635,6 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 	static const struct word all[] = {
 		{ .word = "fence", .handler = on_fence, .begin = true },
 		{ .word = "fence-wait", .handler = on_fence },
-		{ .word = "fence-poison-pill",
-		  .handler = on_fence,
-		  .begin = true,
-		  .poison_pill = true },
 		{ .word = "fence-incarnation", .handler = on_fence_incarnation },
 		{ .word = "fence-heartbeat", .handler = on_fence_heartbeat },
 		{ .word = "fence-power", .handler = on_fence_power },

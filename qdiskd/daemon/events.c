@@ -104,7 +104,7 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 		c->fenced++;
 	else if (msg->id == QD_LOGMSG_FENCE_FAILED)
 		c->fencing_failed++;
-	else if (msg->id == QD_LOGMSG_FENCE_UNDEFINED || msg->id == QD_LOGMSG_FENCE_UNARMED)
+	else if (msg->id == QD_LOGMSG_FENCE_UNDEFINED)
 		c->fencing_impossible++;
 	return qd_logmsg_event(msg);
 }

@@ -90,27 +90,10 @@ void problems_log(struct daemon *d, uint64_t now_ms)
  * that 0 means "not reported". Append new values at the end, for compatibility between versions.
  */
 static const char *const value_name[] = {
-	"token",
-	"votes",
-	"expected_votes",
-	"interval",
-	"tko",
-	"tko_up",
-	"upgrade_wait",
-	"master_wait",
-	"path_timeout",
-	"timeout",
-	"sync_timeout",
-	"min_score",
-	"heuristics",
-	"master_wins",
-	"reboot",
-	"allow_kill",
-	"outage_mode",
-	"fencing",
-	"fence=poison_pill",
-	"wait_for_last",
-	"startup_fence_delay",
+	"token",	"votes",	"expected_votes", "interval",	   "tko",
+	"tko_up",	"upgrade_wait", "master_wait",	  "path_timeout",  "timeout",
+	"sync_timeout", "min_score",	"heuristics",	  "master_wins",   "reboot",
+	"allow_kill",	"outage_mode",	"fencing",	  "wait_for_last", "startup_fence_delay",
 };
 #define VALUES (sizeof(value_name) / sizeof(value_name[0]))
 
@@ -134,7 +117,6 @@ static struct cs_values values_of(const struct qd_params *p)
 					  p->allow_kill,
 					  p->outage_mode,
 					  p->fencing,
-					  p->poison_pill,
 					  p->wait_for_last,
 					  p->startup_fence_delay_ms } };
 

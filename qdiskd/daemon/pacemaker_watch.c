@@ -209,7 +209,7 @@ static enum qd_startup_fencing startup_fencing_of(const struct daemon *d)
 {
 	const struct survey *survey = &d->pacemaker.survey;
 
-	if (!survey->would_fence && !has_fence_methods(d) && !d->params.poison_pill)
+	if (!survey->would_fence && !has_fence_methods(d))
 		return QD_STARTUP_NOTHING_FENCES;
 	return survey->no_startup_fencing ? QD_STARTUP_FORBIDS_FENCING : QD_STARTUP_FENCES;
 }

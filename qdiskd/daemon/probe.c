@@ -147,7 +147,7 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 	    fence_monitor_cannot_fence(&d->fence_monitor, id)) {
 		log_line(LOG_NOTICE,
 			 "probe result: the fence device of %s has failed its last test", name);
-	} else if (!d->params.fencing || d->params.poison_pill) {
+	} else if (!d->params.fencing) {
 		results_add(d, QD_EXT_CAN_FENCE);
 	} else if (!login_take(&d->probes)) {
 		log_line(LOG_WARNING,

@@ -50,7 +50,6 @@ static void fixed_fill(struct daemon *d)
 	s->master_wins = d->params.master_wins;
 	s->fences = d->params.fencing;
 	s->self_fences = d->params.self_fence_on_timeout;
-	s->fences_by_disk = d->params.poison_pill;
 	s->heuristic_count = d->score.count;
 	for (uint32_t i = 0; i < d->score.count; i++)
 		memcpy(s->heuristic[i].program, d->config.heuristic[i].program, QD_PROGRAM_LEN);
@@ -173,15 +172,11 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 }
 
 /* Describe the running fencing operation, using a name that an administrator will recognize. */
-static void fencing_by(struct status_fencing *f, const struct daemon *d, const struct qd_peer *m,
-		       uint32_t id)
+static void fencing_by(struct status_fencing *f, const struct daemon *d, uint32_t id)
 {
 	const struct fence_job *now = fence_running_job(&d->fence, id);
 
-	if (m->fence_op == QD_FENCE_OP_POISON_PILL) {
-		(void)snprintf(f->by, sizeof(f->by), "poison-pill");
-		f->since_ms = m->last_heartbeat_ms;
-	} else if (now) {
+	if (now) {
 		f->has_device = now->agent[0] != '\0';
 		if (f->has_device)
 			(void)snprintf(f->by, sizeof(f->by), "%.31s", now->agent);
@@ -239,7 +234,7 @@ static void fencing_fill(struct status_node *row, const struct daemon *d,
 		.next_ms = m->fence_next_ms,
 	};
 	if (qd_peer_being_fenced(m))
-		fencing_by(&row->fencing, d, m, row->id);
+		fencing_by(&row->fencing, d, row->id);
 }
 
 static void state_fill(struct status_node *row, enum qd_node_state state, bool up, uint64_t now_ms)

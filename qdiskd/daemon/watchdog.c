@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
-#include <unistd.h>
 
 #include "clock.h"
 #include "daemon.h"
@@ -56,17 +55,7 @@ static void arm(struct daemon *d)
 	loop_later(&d->loop, d->watchdog.on_failure, d);
 }
 
-/*
- * Return true if peers may assume that this node is dead once its watchdog must have expired. That
- * is unsafe in a virtual machine, which can be paused together with its watchdog, unless the
- * configuration states that the watchdog runs outside the machine.
- */
-static bool others_may_rely_on_it(const struct daemon *d)
-{
-	return !d->cs_config.virtual_machine || d->config.watchdog_outside == 1;
-}
-
-uint32_t daemon_watchdog_pet(void *ctx)
+void daemon_watchdog_pet(void *ctx)
 {
 	struct daemon *d = ctx;
 	int rc;
@@ -74,7 +63,7 @@ uint32_t daemon_watchdog_pet(void *ctx)
 	if (d->watchdog.device.fd < 0 && !d->watchdog.failed)
 		arm(d);
 	if (d->watchdog.device.fd < 0)
-		return 0;
+		return;
 	watchdog_change(&d->watchdog.device,
 			(qd_enforced_watchdog_ms(&d->engine.state) + 999) / 1000);
 	rc = watchdog_pet(&d->watchdog.device);
@@ -86,7 +75,6 @@ uint32_t daemon_watchdog_pet(void *ctx)
 	d->watchdog.failed = rc != 0;
 	if (rc == 0)
 		d->watchdog.petted_ms = daemon_now_ms();
-	return others_may_rely_on_it(d) ? 1000 * d->watchdog.device.timeout_s : 0;
 }
 
 uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *watchdog)
@@ -97,31 +85,11 @@ uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *watchdog)
 	return watchdog->device.fd >= 0 && at_ms > now_ms ? (uint32_t)(at_ms - now_ms) : 0;
 }
 
-/*
- * Until the shutdown record is on the disk, peers may rely on the watchdog for poison-pill fencing,
- * either because of fence="poison_pill" or at Pacemaker's request. The second case does not arise
- * while the machine shuts down, because Pacemaker has already stopped its services on this node.
- */
-static bool may_disarm(const struct daemon *d)
-{
-	if (qd_may_disarm(&d->engine.state))
-		return true;
-
-	/* This is not a clean stop, so services may still be running. */
-	if (!d->engine.state.stop.leaving)
-		return false;
-
-	/* With fence="poison_pill", the master relies on the watchdog even during a shutdown. */
-	if (d->params.poison_pill)
-		return false;
-	return access(SHUTDOWN_FILE, F_OK) == 0;
-}
-
 void daemon_watchdog_release(struct daemon *d)
 {
 	if (d->watchdog.device.fd < 0)
 		return;
-	if (!may_disarm(d))
+	if (!qd_may_disarm(&d->engine.state))
 		log_line(LOG_CRIT,
 			 "watchdog %s stays armed because qdiskd could not stop cleanly; it "
 			 "will reset this node within %u s",

@@ -10,9 +10,6 @@
 
 struct daemon;
 
-/** qdiskd.service creates this file when the machine shuts down. */
-#define SHUTDOWN_FILE RUN_DIR "/shutdown"
-
 /** The watchdog. Before the first pet, the owner sets device.fd to -1 and sets on_failure. */
 struct daemon_watchdog {
 	struct watchdog device;
@@ -39,15 +36,13 @@ int startup_check_watchdog(struct daemon *d);
 /**
  * Engine operation: pet the watchdog, and arm it first if necessary. If it cannot be armed, the
  * daemon stops.
- *
- * @return the timeout on which peers may rely, in milliseconds; 0 if they must not rely on one
  */
-uint32_t daemon_watchdog_pet(void *ctx);
+void daemon_watchdog_pet(void *ctx);
 
 /** Return the time until the watchdog expires, or 0 if it is overdue or not armed. */
 uint32_t daemon_watchdog_left_ms(const struct daemon_watchdog *watchdog);
 
-/** Disarm the watchdog before the daemon exits, unless peers may still rely on it. */
+/** Disarm the watchdog before the daemon exits, if it has stopped cleanly. */
 void daemon_watchdog_release(struct daemon *d);
 
 #endif

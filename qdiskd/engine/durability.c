@@ -32,8 +32,7 @@ static bool timings_unchanged(const struct qd_status_ext *before, const struct q
 {
 	return before->interval_ms == after->interval_ms && before->tko == after->tko &&
 	       before->eviction_timeout_ms == after->eviction_timeout_ms &&
-	       before->vote_lifetime_ms == after->vote_lifetime_ms &&
-	       before->watchdog_ms == after->watchdog_ms;
+	       before->vote_lifetime_ms == after->vote_lifetime_ms;
 }
 
 static bool fencing_unchanged(const struct qd_status_ext *before, const struct qd_status_ext *after)

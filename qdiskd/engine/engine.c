@@ -28,7 +28,6 @@ static void engine_input(struct qd_engine *e, enum qd_input_type event, struct q
 		.wrote = QD_IO_LATE,
 		.slots = e->slots,
 		.disk_slots = e->extent.complete ? qd_nodes_up_to(e->extent.slot_count) : 0,
-		.watchdog_ms = e->watchdog_ms,
 		.probe = e->probe,
 		.params = &e->state.params,
 		.fencing = e->fencing,
@@ -90,7 +89,7 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 		p->fence(p->ctx, a->node, a->incarnation);
 		break;
 	case QD_ACT_PET:
-		e->watchdog_ms = p->pet(p->ctx);
+		p->pet(p->ctx);
 		break;
 	case QD_ACT_SEND_LIVENESS:
 		p->send_liveness(p->ctx, a->liveness);
@@ -411,13 +410,12 @@ void qd_engine_set_fencing(struct qd_engine *e, struct qd_fencing_input fencing)
 	e->fencing = fencing;
 }
 
-void qd_engine_fence(struct qd_engine *e, uint32_t node_id, bool poison_pill)
+void qd_engine_fence(struct qd_engine *e, uint32_t node_id)
 {
 	struct qd_input in;
 
 	engine_input(e, QD_INPUT_FENCE_REQUEST, &in);
 	in.fenced_node = node_id;
-	in.poison_pill = poison_pill;
 	engine_step(e, &in);
 }
 

@@ -31,8 +31,7 @@
 
 /* ---- What Pacemaker's success proves ---- */
 
-/* A fence_qdisk device stands for the node's methods in cluster.conf. If there are none, it can only
- * have succeeded with a poison pill. */
+/* A fence_qdisk device stands for the node's methods in cluster.conf. */
 static bool own_methods_cut_power(struct fence_session *s)
 {
 	const struct qd_config *config = s->task.config;
@@ -60,8 +59,7 @@ static enum fence_effect device_effect(struct fence_session *s, const struct cib
 		return FENCE_EFFECT_STORAGE;
 	if (strcmp(device->agent, "fence_qdisk") != 0)
 		return fence_agent_effect(s, device->agent, "");
-	return device->poison_pill || own_methods_cut_power(s) ? FENCE_EFFECT_POWER
-							       : FENCE_EFFECT_UNKNOWN;
+	return own_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
 }
 
 /* Return true if this node's own reservation key is not found. The disks may then have no

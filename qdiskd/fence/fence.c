@@ -94,7 +94,7 @@ static enum fence_stage first_stage(const struct fence_job *job)
 	if (config->fence == QD_FENCE_AUTO)
 		return qd_config_fences_with_methods(config, job->node_id) ? FENCE_STAGE_HISTORY
 									   : last_stage(job);
-	/* With fence="poison_pill" or "none", only an explicit request gets here. */
+	/* With fence="none", only an explicit request gets here. */
 	return config->fence == QD_FENCE_PACEMAKER ? FENCE_STAGE_PACEMAKER : FENCE_STAGE_METHODS;
 }
 

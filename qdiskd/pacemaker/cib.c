@@ -368,8 +368,6 @@ static void parameters_read(const struct clusterconf_element *e, struct cib_devi
 {
 	if (!device->address[0])
 		name_copy(device->address, value_below(e, "ip ipaddr"), "");
-	device->poison_pill |=
-		strcmp(device->agent, "fence_qdisk") == 0 && may_be(e, "method", "poison_pill");
 	device->isolates |= may_be(e, "provides", "unfencing") ||
 			    may_differ(e, "network_fencing network-fencing", FALSE_WORDS);
 	device->delayed |= longest_ms(e, "pcmk_delay_base pcmk_delay_max delay") > 0;
@@ -643,7 +641,7 @@ bool cib_fencing_may_only_isolate(const struct cib *cib)
 bool cib_fencing_may_leave_running(const struct cib *cib)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (d->poison_pill || only_isolates(d))
+		if (only_isolates(d))
 			return true;
 	}
 	return cib_fencing_needs_quorum(cib, NULL);

@@ -43,7 +43,6 @@ struct cib_device {
 	char agent[QD_NODE_NAME_LEN];	/* the resource's type, such as fence_ipmilan */
 	char address[QD_NODE_NAME_LEN]; /* its parameter ip or ipaddr; "" if it has none */
 	qd_mask targets;		/* the nodes that it may fence */
-	bool poison_pill;		/* it is fence_qdisk with method=poison_pill */
 	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */
 	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
 	bool aptpl;    /* it has the parameter aptpl */

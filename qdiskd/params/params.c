@@ -558,19 +558,17 @@ static void resolve_outage_mode(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
-	const bool by_agents = p->fencing && !p->poison_pill;
 	const bool by_default =
-		by_agents && !timings_are_explicit(&l->settings) && has_power_fencing(c);
+		p->fencing && !timings_are_explicit(&l->settings) && has_power_fencing(c);
 
 	p->fence_delay_ms = or_default(c->fence_delay_ms, fence_delay_default_ms(c));
 	if (!or_default(c->outage_mode, by_default))
 		return;
-	if (!by_agents)
-		finding_attribute_error(
-			l, "outage_mode",
-			"outage mode needs fencing that works without the quorum disk; set "
-			"outage_mode to 0%s",
-			l->cs_config->proxmox ? "" : ", or set fence to auto");
+	if (!p->fencing)
+		finding_attribute_error(l, "outage_mode",
+					"outage mode needs fencing; set "
+					"outage_mode to 0%s",
+					l->cs_config->proxmox ? "" : ", or set fence to auto");
 	if (outage_mode_obstacle(p))
 		finding_info(l, "Outage mode is not used, because %s", outage_mode_obstacle(p));
 	else
@@ -580,7 +578,7 @@ static void resolve_outage_mode(struct resolver *l)
 /* ---- Policy settings, and the interface ---- */
 
 /* Decide when a node is reset or loses its corosync. With cluster.conf, the defaults are CMAN's.
- * Otherwise the administrator must ask. Poison-pill fencing counts, because it needs a watchdog. */
+ * Otherwise the administrator must ask. */
 static void resolve_resets(const struct qd_config *c, struct qd_params *p)
 {
 	const bool like_cman = !c->corosync_conf_only;
@@ -594,7 +592,6 @@ static void resolve_resets(const struct qd_config *c, struct qd_params *p)
 
 static void check_fencing(struct resolver *l)
 {
-	const struct qd_config *c = l->config;
 	const struct qd_params *p = l->params;
 
 	if (!p->fencing)
@@ -603,19 +600,6 @@ static void check_fencing(struct resolver *l)
 			"qdiskd does not fence failed nodes, so shared data is not "
 			"protected unless other software fences them; remove the setting "
 			"to enable fencing");
-	if (p->poison_pill && !p->watchdog)
-		finding_attribute_error(
-			l, "fence",
-			"poison_pill needs a watchdog on every node, to reset a node that cannot "
-			"read its poison pill; set watchdog to a device such as "
-			"/dev/watchdog, or set fence to auto");
-	if (p->poison_pill && l->cs_config->virtual_machine && !or_default(c->watchdog_outside, 0))
-		finding_attribute_error(
-			l, "fence",
-			"poison_pill is not safe in a virtual machine: pausing the machine also "
-			"pauses its watchdog, so it could resume writing after it counts "
-			"as fenced; use a fence agent, or set watchdog_outside to 1 if the "
-			"watchdog keeps running during a pause");
 }
 
 /* Servers can take minutes to boot. CMAN's qdiskd did not wait for them. */
@@ -633,11 +617,7 @@ static void check_proxmox_fencing(struct resolver *l)
 {
 	const char *watchdog = l->config->watchdog;
 
-	if (l->params->poison_pill)
-		finding_attribute_error(l, "fence",
-					"Proxmox VE does not wait for a poison pill, because it "
-					"fences nodes by itself; set fence to none");
-	else if (l->params->fencing)
+	if (l->params->fencing)
 		finding_attribute_warning(
 			l, "fence",
 			"Proxmox VE fences nodes by itself, and qdiskd has no fence device "
@@ -659,7 +639,6 @@ static void resolve_policy(struct resolver *l)
 	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
 	resolve_resets(c, p);
 	p->fencing = c->fence != QD_FENCE_OFF;
-	p->poison_pill = c->fence == QD_FENCE_POISON_PILL;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);
 	if (l->cs_config->proxmox)

@@ -126,27 +126,13 @@ static void quorate_set_update(struct qd_state *s)
 	}
 }
 
-/* Postpone the start of poison-pill fencing's wait for the nodes outside this partition.
- *
- * That wait assumes that the victim has stopped petting its watchdog. But a node without the disk
- * keeps petting for as long as a member of its partition sends it liveness acks, and this node
- * cannot hear those. That member stops sending them only when it sees this node bid or become
- * master, or when its own heartbeats lapse. Allow the longest heartbeat_timeout for that. */
-static void outsiders_may_pet(struct qd_state *s, uint64_t now_ms)
-{
-	for_each_node (id, peers(s) & ~s->cs.members)
-		peer_mut(s, id)->last_possible_pet_ms = now_ms + s->longest_heartbeat_timeout_ms;
-}
-
 /* Assume the master role. The caller has checked that this is safe. `predecessor` is the master that
  * handed the role over, or 0; it is only for the log message. */
-static void master_become(struct qd_state *s, uint64_t now_ms, struct qd_actions *out,
-			  uint32_t predecessor)
+static void master_become(struct qd_state *s, struct qd_actions *out, uint32_t predecessor)
 {
 	logmsg_add(out, predecessor ? QD_LOGMSG_TAKEOVER : QD_LOGMSG_MASTER, predecessor, 0, 0);
 	drop_bid_and_ack(s);
 	role_set(s, QD_STATE_MASTER);
-	outsiders_may_pet(s, now_ms);
 	s->partition.successor = 0;
 	masters_find(s, out);
 }
@@ -471,7 +457,6 @@ static void bid_start(struct qd_state *s, uint64_t now_ms, struct qd_actions *ou
 	if (s->elect.bid_sequence == 0)
 		s->elect.bid_sequence = 1;
 	s->elect.bid_held = holder != 0;
-	outsiders_may_pet(s, now_ms);
 	logmsg_add(out, QD_LOGMSG_BID, s->params.node_id, s->elect.bid_sequence, 0);
 	if (holder)
 		bid_held_log(s, holder, now_ms, out);
@@ -503,7 +488,7 @@ static void bid_advance(struct qd_state *s, const struct qd_input *in, struct qd
 	if (!s->cs.quorate && race_holds_back(s, in->now_ms))
 		return;
 	if (!s->elect.bid_held && bid_acked(s))
-		master_become(s, in->now_ms, out, /* predecessor */ 0);
+		master_become(s, out, /* predecessor */ 0);
 }
 
 static void ack(struct qd_state *s, uint32_t id, struct qd_actions *out)
@@ -574,7 +559,7 @@ static void candidate_step(struct qd_state *s, const struct qd_input *in, struct
 	if (!s->elect.bidding)
 		self.held = bid_held_by(s, in->now_ms) != 0; /* as if it were bidding */
 	if (predecessor) {
-		master_become(s, in->now_ms, out, predecessor);
+		master_become(s, out, predecessor);
 		return;
 	}
 	if (first)

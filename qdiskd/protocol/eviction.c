@@ -95,8 +95,7 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
 	const struct qd_peer *m = peer_of(s, id);
 	const bool elsewhere = m->up && !qd_has(s->cs.members, id);
 	const bool rejoins = (m->block.ext.flags & QD_EXT_REJOINS) != 0;
-	const bool agent_first = (elsewhere || rejoins) && fences_by_agents(s) &&
-				 m->fence_request != QD_FENCE_REQUEST_POISON_PILL;
+	const bool agent_first = (elsewhere || rejoins) && s->params.fencing;
 
 	return m->evict_next_tick || (fence_is_requested(m) && !agent_first);
 }
@@ -187,8 +186,7 @@ static bool peer_is_untroubled(const struct qd_peer *m)
 {
 	if (m->dead || !m->readable || m->eviction != QD_EVICTION_NONE || m->fenced)
 		return false;
-	return !fence_is_requested(m) && !m->evict_next_tick &&
-	       m->fence_op != QD_FENCE_OP_POISON_PILL;
+	return !fence_is_requested(m) && !m->evict_next_tick;
 }
 
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)

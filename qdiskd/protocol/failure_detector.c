@@ -333,11 +333,6 @@ static bool has_left_cleanly(const struct qd_state *s, uint32_t id)
 	if (m->missed == 0)
 		return false;
 
-	/* Poison-pill fencing makes no exception: without the record, the peer leaves its watchdog
-	 * armed and is reset anyway. */
-	if (s->params.poison_pill)
-		return false;
-
 	/* Corosync reports the clean exit of the peer's daemon, or did so at an earlier tick. */
 	return m->left_cleanly || qd_has(s->cs.left, id);
 }

@@ -16,7 +16,7 @@
  */
 static bool fencing_settles_it(const struct qd_state *s, uint32_t id)
 {
-	if (qd_fence_check(s, id, /* poison_pill */ false) != QD_FENCE_STATUS_DONE)
+	if (qd_fence_check(s, id) != QD_FENCE_STATUS_DONE)
 		return false;
 	return s->cs.quorate || qd_has(s->guard.process.met, id);
 }

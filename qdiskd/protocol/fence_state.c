@@ -32,30 +32,22 @@ void eviction_record_notice(struct qd_peer *m, bool fenced)
 
 /* ---- The request ---- */
 
-void fence_request_record(struct qd_peer *m, bool poison_pill)
+void fence_request_record(struct qd_peer *m)
 {
-	m->fence_request = poison_pill ? QD_FENCE_REQUEST_POISON_PILL : QD_FENCE_REQUEST_CONFIGURED;
-	fence_op_allow(m);
-
-	/* A poison pill must also stop a node that is only fabric-fenced. */
-	m->fabric_fenced_incarnation = 0;
-
-	/* If an agent is already running, wait for the watchdog in parallel. */
-	if (poison_pill && m->fence_op == QD_FENCE_OP_AGENT)
-		m->fence_op = QD_FENCE_OP_POISON_PILL;
+	m->fence_requested = true;
 }
 
 void fence_request_drop(struct qd_peer *m)
 {
-	m->fence_request = QD_FENCE_REQUEST_NONE;
+	m->fence_requested = false;
 }
 
 /* ---- The operation ---- */
 
-void fence_op_begin(struct qd_peer *m, bool poison_pill)
+void fence_op_begin(struct qd_peer *m)
 {
 	assert(m->fence_op == QD_FENCE_OP_IDLE);
-	m->fence_op = poison_pill ? QD_FENCE_OP_POISON_PILL : QD_FENCE_OP_AGENT;
+	m->fence_op = QD_FENCE_OP_AGENT;
 	m->fenced = false; /* the earlier fencing was not first-hand */
 	m->fence_attempts++;
 }

@@ -73,12 +73,6 @@ static inline bool cs_usable(const struct qd_corosync *cs)
 	return cs->connected && !cs->stalled;
 }
 
-/** Return true if fencing is enabled and uses fence agents, not the poison pill. */
-static inline bool fences_by_agents(const struct qd_state *s)
-{
-	return s->params.fencing && !s->params.poison_pill;
-}
-
 /* ---- qdiskd/protocol/action.c ---- */
 
 /**
@@ -236,7 +230,7 @@ static inline bool eviction_is_published(const struct qd_peer *m)
 /** Return true if a user has requested that the peer be fenced, by any means. */
 static inline bool fence_is_requested(const struct qd_peer *m)
 {
-	return m->fence_request != QD_FENCE_REQUEST_NONE;
+	return m->fence_requested;
 }
 
 /**
@@ -254,13 +248,13 @@ void eviction_record(struct qd_peer *m, uint64_t incarnation, uint32_t evictor, 
 void eviction_record_notice(struct qd_peer *m, bool fenced);
 
 /** Record a request that qd_fence_check() has allowed. */
-void fence_request_record(struct qd_peer *m, bool poison_pill);
+void fence_request_record(struct qd_peer *m);
 
 /** Forget the request, if there is one. An operation in progress continues. */
 void fence_request_drop(struct qd_peer *m);
 
 /** Record the start of an operation. Asserts that the state is QD_FENCE_OP_IDLE. */
-void fence_op_begin(struct qd_peer *m, bool poison_pill);
+void fence_op_begin(struct qd_peer *m);
 
 /** Stop waiting for the operation in progress, if there is one. A running agent is not stopped. */
 void fence_op_cancel(struct qd_peer *m);
@@ -397,9 +391,6 @@ bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms);
 
 /** Return true if the vote must be cast in this step on the strength of the lease alone. */
 bool survivor_votes(const struct qd_state *s, const struct qd_input *in);
-
-/** Return the additional wait for the lease in a peer's block `b`, or 0 if it has none. */
-uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b);
 
 /* ---- qdiskd/protocol/outage.c ---- */
 

@@ -190,28 +190,13 @@ static bool in_disk_outage(const struct qd_state *s, bool disk_failed)
 	bool all = cs_usable(&s->cs) && !s->cs.syncing &&
 		   !(peers(s) & ~(s->cs.members & s->cs.disk_failed));
 
-	if (!disk_failed || !fences_by_agents(s))
+	if (!disk_failed || !s->params.fencing)
 		return false;
 	if (s->liveness.disk_outage)
 		return true;
 
 	/* An outage can begin only before the peers may have replaced or evicted this node. */
 	return all && !s->self.heartbeat_lapsed;
-}
-
-/* While this node's report of a disk failure may still be in effect, which is for vote_lifetime,
- * any peer may conclude that there is an outage and pet its watchdog indefinitely. Poison-pill
- * fencing must not rely on that watchdog until the peer's second heartbeat after this period;
- * the first one may have been started too early. */
-static void peers_may_assume_outage(struct qd_state *s, bool disk_failed, uint64_t now_ms)
-{
-	if (disk_failed)
-		s->liveness.disk_failure_reported_ms = now_ms;
-	if (!fences_by_agents(s) || !s->liveness.disk_failure_reported_ms ||
-	    now_ms - s->liveness.disk_failure_reported_ms >= qd_vote_lifetime_ms(&s->params))
-		return;
-	for_each_node (id, peers(s))
-		peer_mut(s, id)->outage_heartbeats_left = 2;
 }
 
 static bool liveness_msg_equal(const struct qd_liveness_msg *a, const struct qd_liveness_msg *b)
@@ -226,15 +211,9 @@ void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 
 	s->liveness.disk_outage = in_disk_outage(s, msg.disk_failed) ||
 				  (msg.disk_failed && qd_outage_mode_possible(s));
-	peers_may_assume_outage(s, msg.disk_failed, now_ms);
 	msg.acked = liveness_acks(s, msg.disk_failed, now_ms);
 	if (liveness_msg_equal(&msg, &s->liveness.msg))
 		return;
-	if (s->liveness.msg.disk_failed && !msg.disk_failed) {
-		/* Until now, peers may have petted their watchdogs without this node seeing it. */
-		for_each_node (id, peers(s))
-			peer_mut(s, id)->last_possible_pet_ms = now_ms;
-	}
 	s->liveness.msg = msg;
 	action_add(out, QD_ACT_SEND_LIVENESS)->liveness = msg;
 }
@@ -273,8 +252,8 @@ void self_fence_postpone(struct qd_state *s, uint64_t now_ms)
  * heartbeat_timeout.
  *
  * This uses the configured vote_lifetime, so a longer value applies before it has been read back.
- * The deadlines that prevent split brain and that poison-pill fencing relies on use the enforced
- * timeouts instead; see vote_deadline_ms() and may_pet(). */
+ * The deadlines that prevent split brain use the enforced timeouts instead; see
+ * vote_deadline_ms() and may_pet(). */
 static uint64_t liveness_deadline_ms(const struct qd_state *s)
 {
 	uint64_t limit_ms = qd_vote_lifetime_ms(&s->params),
@@ -368,8 +347,7 @@ static bool may_pet(const struct qd_state *s, uint64_t now_ms)
 
 	/* Petting stops withdraw_timeout after the last heartbeat or liveness ack. Without this
 	 * limit, working corosync traffic could keep the node safe from eviction indefinitely,
-	 * although a peer may have left the membership unnoticed. poison_pill_wait_ms() relies on
-	 * it. */
+	 * although a peer may have left the membership unnoticed. */
 	return now_ms - s->liveness.known_alive_ms < s->enforced.withdraw_timeout_ms;
 }
 

@@ -146,8 +146,6 @@ const char *qd_fence_status_text(enum qd_fence_status status)
 		[QD_FENCE_STATUS_OFF] =
 			"fencing by qdiskd is disabled; see the setting 'fence' in qdisk(5)",
 		[QD_FENCE_STATUS_UNDEFINED] = "no fence method is configured for the node",
-		[QD_FENCE_STATUS_UNARMED] =
-			"the node was not seen with an armed watchdog, or may still be petting it after a disk outage; use a fence device",
 		[QD_FENCE_STATUS_TURN_OVER] =
 			"this partition has not fenced in time, so another partition gets its turn",
 	};

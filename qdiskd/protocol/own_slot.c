@@ -27,8 +27,8 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slo
 	       victim == s->self.past_incarnation;
 }
 
-/* Obey an eviction. No rule relies on the victim's reset, except for poison-pill fencing, which
- * needs a watchdog. A node that has not been configured to reset itself therefore only starts over.
+/* Obey an eviction. No rule relies on the victim's reset, so a node that has not been configured to
+ * reset itself only starts over.
  *
  * The exception is a node that has been reported as fenced, because its services may be running
  * elsewhere too. After storage fencing, rejoining would get it unfenced with those services. After a
@@ -168,9 +168,6 @@ static void own_message(const struct qd_state *s, struct qd_block *b)
  * values on which safety depends; see qd_guard_stamp(). */
 static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_status_ext *ext)
 {
-	/* During a disk outage the watchdog is petted indefinitely, so peers must not rely on
-	 * it. */
-	const bool armed = in->watchdog_ms && !(s->liveness.disk_outage && fences_by_agents(s));
 	const bool has_registered = s->cs.registered || s->stop.unregister_sent;
 
 	*ext = (struct qd_status_ext){
@@ -180,7 +177,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 		.flags = (vote_wanted(s, in->now_ms) ? QD_EXT_VOTING : 0u) |
 			 (s->stop.leaving ? QD_EXT_LEAVING : 0u) |
 			 (s->elect.bidding && s->elect.bid_held ? QD_EXT_HELD_BACK : 0u) |
-			 (has_registered ? 0u : QD_EXT_UNREGISTERED) | (armed ? QD_EXT_ARMED : 0u) |
+			 (has_registered ? 0u : QD_EXT_UNREGISTERED) |
 			 (s->ranking.score_sufficient ? 0u : QD_EXT_SCORE_LOW) |
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s, in) |
@@ -188,10 +185,6 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
 		.notices = notices_to_publish(s),
 		.last_quorate = s->starting.to_write,
-		.watchdog_ms =
-			in->watchdog_ms && in->watchdog_ms < qd_watchdog_timeout_ms(&s->params)
-				? 1000 * qd_watchdog_timeout_s(&s->params)
-				: in->watchdog_ms,
 		.fence_victim = s->fenced.victim,
 		/* The disk format has no value for fabric fencing. */
 		.fence_result =

@@ -64,17 +64,11 @@ static void peer_record_heartbeat(struct qd_peer *m, const struct qd_block *b, u
 	/* A single heartbeat may be a delayed write, so trust is restored only gradually. */
 	if (m->heartbeats_until_trusted)
 		m->heartbeats_until_trusted--;
-	if (m->outage_heartbeats_left)
-		m->outage_heartbeats_left--;
 	m->last_heartbeat_ms = m->last_alive_ms = now_ms;
 
 	/* The previous read did not show this heartbeat, so it was written after that read
 	 * began. */
 	m->heartbeat_after_ms = b->has_ext ? m->read_ms : 0;
-	/* A peer that shuts down disarms its watchdog once its shutdown record is written. */
-	m->armed_ms = b->has_ext && (b->ext.flags & (QD_EXT_ARMED | QD_EXT_LEAVING)) == QD_EXT_ARMED
-			      ? b->ext.watchdog_ms
-			      : 0;
 }
 
 bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b)
@@ -98,11 +92,6 @@ static void peer_apply_overwrite(struct qd_state *s, uint32_t id, const struct q
 	if (!m->block_valid)
 		m->last_heartbeat_ms = in->now_ms;
 
-	/* The eviction may have overwritten heartbeats that this node never saw, and the peer
-	 * may have petted its watchdog after them. That is ruled out only if it was already
-	 * declared dead. */
-	if (m->block.state != QD_STATE_EVICTED && !m->dead)
-		m->last_possible_pet_ms = in->now_ms;
 	eviction_record(m, victim, b->writer_id, b->wall_s);
 	m->block_valid = true;
 	m->block = *b;
@@ -192,7 +181,6 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		peer_down(m);
 	}
 	m->block_valid = true;
-	m->may_have_left = false;
 	m->block = *b;
 	m->read_ms = in->cycle_start_ms;
 
@@ -359,12 +347,6 @@ void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 	m->slot_read = true;
 	m->new_heartbeat = false;
 	m->readable = readable;
-	if (!readable) {
-		/* An unreadable slot may hide heartbeats, after which the peer pets its watchdog.
-		 * Unless the peer has already timed out, it may also hide a shutdown record. */
-		m->last_possible_pet_ms = in->now_ms;
-		m->may_have_left = m->may_have_left || !m->timed_out;
-	}
 	if (readable)
 		peer_apply_slot(s, id, slot, in, out);
 	else if (m->block_valid)

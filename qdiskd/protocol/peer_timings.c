@@ -28,14 +28,13 @@ static void at_most(uint64_t *ms, uint64_t other_ms)
 
 /* Peers may apply these timings to this node too, so lower the enforced timeouts to them. */
 static void enforced_timeouts_lower(struct qd_state *s, uint64_t interval_ms, uint64_t tko,
-				    uint64_t eviction_timeout_ms, uint64_t watchdog_ms,
-				    uint64_t vote_lifetime_ms)
+				    uint64_t eviction_timeout_ms, uint64_t vote_lifetime_ms)
 {
 	at_most(&s->enforced.interval_ms, interval_ms);
 	at_most(&s->enforced.withdraw_timeout_ms, (tko - 1) * interval_ms);
 	at_most(&s->enforced.heartbeat_timeout_ms, tko * interval_ms);
 	at_most(&s->enforced.eviction_timeout_ms, eviction_timeout_ms);
-	at_most(&s->enforced.watchdog_ms, watchdog_ms);
+	at_most(&s->enforced.watchdog_ms, qd_watchdog_timeout_ms(eviction_timeout_ms, interval_ms));
 	at_most(&s->enforced.vote_lifetime_ms, vote_lifetime_ms);
 	s->enforced.unconfirmed = true;
 }
@@ -43,8 +42,7 @@ static void enforced_timeouts_lower(struct qd_state *s, uint64_t interval_ms, ui
 void enforced_timeouts_reconfigure(struct qd_state *s)
 {
 	enforced_timeouts_lower(s, s->params.timings.interval_ms, s->params.timings.tko,
-				s->params.eviction_timeout_ms, qd_watchdog_timeout_ms(&s->params),
-				qd_vote_lifetime_ms(&s->params));
+				s->params.eviction_timeout_ms, qd_vote_lifetime_ms(&s->params));
 }
 
 void enforced_timeouts_reset(struct qd_state *s)
@@ -69,7 +67,6 @@ void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b)
 		enforced_timeouts_reset(s);
 	else if (!s->own.was_read) /* the block is the previous daemon's */
 		enforced_timeouts_lower(s, ext->interval_ms, ext->tko, ext->eviction_timeout_ms,
-					ext->watchdog_ms ? ext->watchdog_ms : UINT64_MAX,
 					ext->vote_lifetime_ms ? ext->vote_lifetime_ms : UINT64_MAX);
 }
 

@@ -49,11 +49,9 @@ bool qd_shutdown_recorded(const struct qd_state *s)
 	return s->stop.left_ms != 0;
 }
 
-/* Peers do not use poison-pill fencing on a node that has announced outage mode, so they do not rely
- * on its watchdog even if the shutdown record cannot be written. */
 bool qd_may_disarm(const struct qd_state *s)
 {
-	return qd_shutdown_recorded(s) || (s->stop.leaving && qd_outage_mode_possible(s));
+	return s->stop.leaving;
 }
 
 /* Return true if there is no need to wait any longer for the successor. Corosync often stops

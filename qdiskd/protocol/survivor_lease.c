@@ -111,10 +111,3 @@ bool survivor_votes(const struct qd_state *s, const struct qd_input *in)
 		return false;
 	return in->tick || sync_answer_pending(s);
 }
-
-uint64_t survivor_wait_ms(const struct qd_state *s, const struct qd_block *b)
-{
-	return b->ext.flags & QD_EXT_SURVIVOR_LEASE
-		       ? qd_with_drift_ms(&s->params.timings, s->params.lease_ms)
-		       : 0;
-}

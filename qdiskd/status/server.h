@@ -48,7 +48,7 @@
 /** This node's attempts to fence one peer. */
 struct status_fencing {
 	enum { STATUS_FENCING_NONE, STATUS_FENCING_RUNS, STATUS_FENCING_WAITS } state;
-	char by[STATUS_FENCE_BY_LEN]; /* an agent, "Pacemaker" or "poison-pill"; "" if not started */
+	char by[STATUS_FENCE_BY_LEN]; /* an agent or "Pacemaker"; "" if not started */
 	bool has_device;	      /* `method` and `device` are valid; both count from 0 */
 	uint32_t method, device;
 	uint64_t since_ms; /* start of this attempt; 0 if it has not started yet */
@@ -237,7 +237,6 @@ struct status_snapshot {
 	enum status_suspension suspension;
 	bool fences;	     /* the daemon is configured to fence failed nodes */
 	bool self_fences;    /* a node resets itself after a timeout without the disk */
-	bool fences_by_disk; /* it does so with a poison pill */
 	uint32_t fence_node; /* target of the last fencing operation; 0 if none */
 	enum qd_fence_result fence_result;
 	uint64_t fence_ms; /* when that operation ended */

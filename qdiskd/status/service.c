@@ -130,10 +130,7 @@ static struct obstacle fencing_obstacle(const struct status_snapshot *s, struct 
 	if (failing)
 		return obstacle_of(OBSTACLE_DEVICE_FAILS, failing);
 
-	/* A node without qdiskd neither reads a poison pill nor has an armed watchdog. */
-	if (s->fences_by_disk && (after.lost & ~after.daemons))
-		return obstacle_of(OBSTACLE_DAEMON_NEEDED, after.lost & ~after.daemons);
-	if ((alone || s->fences_by_disk) && !(after.survivors & after.daemons))
+	if (alone && !(after.survivors & after.daemons))
 		return obstacle_of(OBSTACLE_DAEMON_NEEDED, after.survivors);
 
 	/* Pacemaker's requests are carried out during a maintenance window, too. */

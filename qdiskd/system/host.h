@@ -5,9 +5,6 @@
 
 #include <stdbool.h>
 
-/** Return true if this host runs under a hypervisor, which can pause it along with its watchdog. */
-bool host_is_virtual(void);
-
 /**
  * Return true if this host is a node of Proxmox VE, which is the case if it has the directory for
  * the database of pmxcfs, the cluster file system. The function does not look at /etc/pve, because

@@ -161,7 +161,7 @@ void tool_check_disk(const struct qd_config *config, struct check_disk_info *ret
 static bool has_fence_qdisk(const struct cib *cib)
 {
 	for (uint32_t i = 0; i < cib->device_count; i++) {
-		if (strcmp(cib->device[i].agent, "fence_qdisk") == 0 && !cib->device[i].poison_pill)
+		if (strcmp(cib->device[i].agent, "fence_qdisk") == 0)
 			return true;
 	}
 	return false;

@@ -139,11 +139,10 @@ static void on_send_liveness(void *ctx, struct qd_liveness_msg msg)
 	(void)msg;
 	unexpected("a word");
 }
-static uint32_t on_pet(void *ctx)
+static void on_pet(void *ctx)
 {
 	(void)ctx;
 	unexpected("a pet");
-	return 0;
 }
 static void on_self_fence(void *ctx, enum qd_self_fence reason)
 {

@@ -166,7 +166,7 @@ static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 	*ret_max = 1;
 }
 
-static uint32_t op_pet(void *ctx)
+static void op_pet(void *ctx)
 {
 	(void)ctx;
 	MUST(!w.ended && params.watchdog);
@@ -177,7 +177,6 @@ static uint32_t op_pet(void *ctx)
 	MUST(qd_heartbeat_age_ms(&engine.state, w.now_ms) < (TKO - 1) * INTERVAL_MS ||
 	     w.now_ms - w.vouched_ms < (TKO - 1) * INTERVAL_MS ||
 	     engine.state.liveness.disk_outage);
-	return 2000;
 }
 
 static void op_send_liveness(void *ctx, struct qd_liveness_msg msg)

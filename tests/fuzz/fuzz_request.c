@@ -18,7 +18,7 @@
 /* Replace the actions that a request can start with stubs that only check and count them. */
 #define qd_engine_fence	 stub_fence
 #define qd_engine_fenced stub_fenced
-static void stub_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill);
+static void stub_fence(struct qd_engine *engine, uint32_t node_id);
 static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
 			enum qd_fence_result result, bool first_hand);
 #define qd_engine_maintenance stub_maintenance
@@ -48,9 +48,9 @@ static void begun(uint32_t node_id)
 	count++;
 }
 
-static void stub_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill)
+static void stub_fence(struct qd_engine *engine, uint32_t node_id)
 {
-	(void)engine, (void)poison_pill;
+	(void)engine;
 	begun(node_id);
 }
 
@@ -189,8 +189,8 @@ static void daemon_fill(struct fuzz *f)
 		m->heartbeat_seen = how & 2;
 		m->fenced = how & 4;
 		m->last_heartbeat_ms = how & 8 ? 99900 : 1;
-		m->fence_op = (enum qd_fence_op)(how >> 4 & 3);
-		m->fence_request = (enum qd_fence_request)((how >> 6) % 3);
+		m->fence_op = (enum qd_fence_op)((how >> 4 & 3) % 3);
+		m->fence_requested = how & 64;
 		m->block.incarnation = m->fenced_incarnation = 5;
 	}
 }
@@ -199,7 +199,6 @@ static void daemon_fill(struct fuzz *f)
 static bool is_known_request(const char *request)
 {
 	static const char *const commands[] = { "fence",
-						"fence-poison-pill",
 						"fence-wait",
 						"fence-power",
 						"fence-list",
@@ -226,7 +225,6 @@ static bool is_known_request(const char *request)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct fuzz f = { data, size };
-	const struct qd_peer *m = &d.engine.state.peer[1];
 	char text[1024], *request;
 	size_t used;
 	uint8_t how = fuzz_u8(&f);
@@ -246,11 +244,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(text[used - 1] == '\n');
 		text[used - 1] = '\0';
 		MUST(strncmp(request, "fence-list", 10) == 0 || fuzz_one_line(text));
-		/* Running or queued poison-pill fencing does not involve Pacemaker. */
-		if (strcmp(request, "fence-poison-pill n2") == 0 &&
-		    (m->fence_op == QD_FENCE_OP_POISON_PILL ||
-		     m->fence_request == QD_FENCE_REQUEST_POISON_PILL))
-			MUST(!strstr(text, "Pacemaker"));
 	}
 	free(request);
 	return 0;

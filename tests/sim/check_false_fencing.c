@@ -208,8 +208,7 @@ void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *
 
 	if (s->self.has_heartbeat && !s->self.heartbeat_lapsed)
 		return;
-	if (s->peer[victim->id - 1].fence_request == QD_FENCE_REQUEST_NONE &&
-	    !wins_without_disk(w, by, victim))
+	if (!s->peer[victim->id - 1].fence_requested && !wins_without_disk(w, by, victim))
 		sim_fail(w, "no-false-fencing", victim->id,
 			 "is fenced by a node without the disk that may not do so");
 }

@@ -226,14 +226,13 @@ static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 	*ret_max = n->score_max;
 }
 
-static uint32_t op_pet(void *ctx)
+static void op_pet(void *ctx)
 {
 	struct sim_node *n = node_of(ctx);
 
 	sim_check_pet(n->world, n);
 	sim_pet(n->world, n);
 	n->d.watchdog.device.fd = 0;
-	return sim_watchdog_ms(n);
 }
 
 static void op_send_liveness(void *ctx, struct qd_liveness_msg liveness)

@@ -40,12 +40,11 @@ void sim_request_fence(struct sim_world *w, struct sim_node *n)
 	for (uint32_t i = 0; !master && i < w->setup.nodes; i++)
 		master = &w->node[i] != n && sim_in_outage_mode(&w->node[i]) ? &w->node[i] : NULL;
 	if (!master || master->is_cman || !sim_awake(master) ||
-	    qd_fence_check(&master->d.engine.state, n->id, w->setup.poison_pill) !=
-		    QD_FENCE_STATUS_ALLOWED)
+	    qd_fence_check(&master->d.engine.state, n->id) != QD_FENCE_STATUS_ALLOWED)
 		return;
 	sim_trace_add(w, master->id, "is asked to fence node %llu", n->id, 0, 0);
 	sim_check_fence_requested(w, master, n->id);
-	qd_engine_fence(&master->d.engine, n->id, w->setup.poison_pill);
+	qd_engine_fence(&master->d.engine, n->id);
 }
 
 bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id)

@@ -39,7 +39,7 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	/* With results that may be late, the winner would not be certain. */
 	if (w->setup.kind == SIM_SPLIT && !probes_are_in_time(w))
 		return 0;
-	if (reaches || !w->setup.fencing || w->setup.poison_pill)
+	if (reaches || !w->setup.fencing)
 		flags |= QD_EXT_CAN_FENCE;
 	if (!reaches && hash(w, 0, 1) % 2)
 		flags |= QD_EXT_NO_CARRIER;

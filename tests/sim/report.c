@@ -33,10 +33,7 @@ static void report_setup(const struct sim_setup *s, const char *prefix)
 	       s->timings.upgrade_wait, s->timings.master_wait, s->token_ms, s->consensus_ms);
 	printf("%s%s the assumption that what is frozen for heartbeat_timeout is reset%s%s%s%s%s%s%s%s%s\n",
 	       prefix, s->stall_reset ? "with" : "without", s->watchdog ? "; watchdog" : "",
-	       s->io_timeout ? "; io_timeout" : "",
-	       s->poison_pill ? "; poison-pill fencing"
-	       : s->fencing   ? "; fencing"
-			      : "",
+	       s->io_timeout ? "; io_timeout" : "", s->fencing ? "; fencing" : "",
 	       s->heuristics ? "; heuristics" : "", s->reboot ? "; reboot" : "",
 	       s->restart ? "; daemons are started again" : "",
 	       s->boot_max_ms ? "; machines boot again" : "",

@@ -45,7 +45,7 @@ agent() {
 		{ [ -z "$output" ] || grep -qF -- "$output" "$tmp/output"; }
 }
 
-plan 40
+plan 39
 metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
 check metadata_is_xml metadata_is_xml
 joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
@@ -58,8 +58,6 @@ refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the mast
 check fence_qdisk_reports_rejection_immediately refused
 later() { printf 'later no master\nruns x\ndone x\n' | agent 0 "fence n2 5,fence n2 5,fence-wait n2 5" "" plug=n2; }
 check fence_qdisk_retries_during_election later
-pill() { printf 'runs x\ndone x\n' | agent 0 "fence-poison-pill n2 5,fence-wait n2 5" "" plug=n2 method=poison_pill; }
-check fence_qdisk_method_lun_requests_poison_pill pill
 timed_out() { echo 'runs it is being fenced' | agent 1 any "fence_qdisk: n2: it is being fenced" plug=n2 timeout=1; }
 check fence_qdisk_fails_on_timeout timed_out
 power() { echo 'on x' | agent 0 "fence-power n2" "Status: ON" action=status plug=n2 &&
@@ -71,7 +69,6 @@ check nodes_are_listed list
 list_error() { echo 'denied any text, with a comma' | agent 1 "fence-list" "" action=monitor; }
 check error_with_a_comma_is_not_taken_for_a_node_list list_error
 bad() { echo x | agent 1 "" "no node was specified" action=off &&
-	echo x | agent 1 "" "method must be 'configured' or 'poison_pill'" method=hammer plug=n2 &&
 	echo x | agent 1 "" "timeout must be given in whole seconds" timeout=soon plug=n2 &&
 	echo x | agent 1 "" "unknown action" action=dance &&
 	echo 'done x' | agent 0 "fence n2 5" "colour: unknown parameter, ignored" colour=red plug=n2; }

@@ -288,10 +288,9 @@ pacemaker() {
 # circle METHOD STATUS NAMES...: Pacemaker fences through fence_qdisk with this method, while qdiskd
 # is configured to fence through Pacemaker.
 circle() {
-	local method=$1 rc
-	shift
+	local rc
 	conf "$dev" 'fence="pacemaker"'
-	cib_with fence_qdisk "method=$method"
+	cib_with fence_qdisk timeout=60
 	finds "$@"
 	rc=$?
 	rm "$tmp/cib"
@@ -498,7 +497,7 @@ outage_mode_needs_freeze() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 52
+plan 51
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -522,8 +521,7 @@ check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
-check check_reports_circular_fencing_delegation circle configured 1 fence-circle no-watchdog
-check check_accepts_poison_pill_method_as_not_circular circle poison_pill 0 no-watchdog
+check check_reports_circular_fencing_delegation circle 1 fence-circle no-watchdog
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
 check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage

@@ -468,7 +468,6 @@ shut_down() {
 	may_report "$STOP_CAUSES" "$1"
 	pacemaker_stop "$1"
 	if has_disk; then
-		node_exec "$1" touch /run/qdiskd/shutdown
 		qdiskd_stop "$1"
 	fi
 	corosync_stop "$1"

@@ -24,19 +24,3 @@ watchdog_end() {
 watchdog_logged() { grep -q " $2\$" "$RIG_ST/n$1/fakedog.out"; }
 watchdog_last() { [ "$(tail -n 1 "$RIG_ST/n$1/fakedog.out" | cut -d ' ' -f 2-)" = "$2" ]; }
 watchdog_pets() { grep -c ' pet$' "$RIG_ST/n$1/fakedog.out"; }
-
-# poison_pill_fences MASTER VICTIM CAUSE: run fence_qdisk(8) on the master to fence the victim
-# through the quorum disk. The victim must have died before the agent reports success. CAUSE is the
-# expected cause of death: "reboot" if the victim read its eviction notice, or "power" if its
-# watchdog expired.
-poison_pill_fences() {
-	local since answered died
-	since=$(rig_now)
-	node_exec "$1" timeout 20 "$RIG_BUILD/fence_qdisk" -m poison_pill -o off -n "$2"
-	answered=$(rig_now)
-	node_died "$2" "$since" "$3"
-	died=$(died_at "$2" "$since")
-	[ "$died" -lt "$answered" ]
-	diag "fenced over the LUN: dead ($3) $(ms_between "$since" "$died") ms after the request, answered after \
-$(ms_between "$since" "$answered") ms"
-}

@@ -474,11 +474,11 @@ SCENARIO(node_fenced_during_an_outage_counts_as_fenced_only_until_it_rejoins)
 	sim_power_off(w, &w->node[1], "dies");
 	takes_over(w, 0);
 	stay_quorate(w, 1, 20);
-	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE,
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2) == QD_FENCE_STATUS_DONE,
 	       "it is not fenced");
 	sim_boot(w, &w->node[1]);
 	stay_quorate(w, 1, 20);
-	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_ALLOWED,
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2) == QD_FENCE_STATUS_ALLOWED,
 	       "it counts as fenced, and runs");
 	stay_quorate_past_outage(w, 1);
 	EXPECT(fence_count(w) == 1, "it is fenced again, for the time without the disk");

@@ -127,7 +127,7 @@ SCENARIO(requested_fencing_of_a_node_that_would_rejoin_succeeds)
 	stage(w, s);
 	sim_request_fence(w, &w->node[1]);
 	sim_stage_wait(w, 6000);
-	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2, false) == QD_FENCE_STATUS_DONE,
+	EXPECT(qd_fence_check(&w->node[0].d.engine.state, 2) == QD_FENCE_STATUS_DONE,
 	       "the request is not reported as done");
 }
 

@@ -126,7 +126,6 @@ SCENARIO(disk_is_not_reported_as_failed_while_requests_take_up_to_300_ms)
 {
 	for (uint32_t i = 0; i < COUNT(quorum_is_kept); i++) {
 		const struct qd_state *state = &w->node[0].d.engine.state;
-		uint64_t reported_ms;
 
 		struct sim_setup s = setup_of(i);
 
@@ -135,10 +134,11 @@ SCENARIO(disk_is_not_reported_as_failed_while_requests_take_up_to_300_ms)
 		s.consensus_ms = 400;
 		s.timings.tko = 16;
 		stage_slow(w, s, quorum_is_kept[i]);
-		reported_ms = state->liveness.disk_failure_reported_ms;
-		sim_stage_wait(w, 30000);
-		EXPECT(state->liveness.disk_failure_reported_ms == reported_ms,
-		       "the master reports a failed disk");
+		for (uint32_t ms = 0; ms < 30000; ms++) {
+			sim_stage_wait(w, 1);
+			EXPECT(!state->liveness.msg.disk_failed,
+			       "the master reports a failed disk");
+		}
 	}
 }
 

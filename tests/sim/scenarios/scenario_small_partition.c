@@ -47,13 +47,12 @@ SCENARIO(node_with_outdated_membership_does_not_fence_majority_that_has_lost_the
 }
 
 /* Only the master loses the disk. Nodes 2 and 3 leave the bid to node 4 because of their scores, and
- * their liveness acks let the master keep petting its watchdog. Poison-pill fencing would report a
- * false success. The checker verifies fenced-is-dead. */
+ * their liveness acks let the master keep running, so node 4 must not fence it. */
 SCENARIO(node_with_outdated_membership_does_not_fence_peer_that_receives_liveness_acks)
 {
 	struct sim_setup s = sim_stage_default_times(4);
 
-	s.watchdog = s.poison_pill = s.heuristics = true;
+	s.watchdog = s.heuristics = true;
 	cut_off_node_4(w, s, /* stuck */ true);
 	w->node[1].score = w->node[2].score = 0;
 	sim_stage_wait(w, 4000);

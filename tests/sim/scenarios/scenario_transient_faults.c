@@ -210,7 +210,6 @@ SCENARIO(silence_that_corosync_tolerates_does_no_harm)
 
 		s.watchdog = s.master_wins = i >> 3 & 1;
 		s.outage_mode = i >> 4 & 1;
-		s.poison_pill = s.watchdog && !s.outage_mode;
 		for (uint64_t ms = 2900; ms <= 6100; ms += 800) {
 			s.seed++;
 			sim_stage(w, s);

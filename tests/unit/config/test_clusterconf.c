@@ -77,17 +77,13 @@ static const struct row rows[] = {
 	FLAG_ROW(reboot),
 	FLAG_ROW(allow_kill),
 	FLAG_ROW(master_wins),
-	FLAG_ROW(watchdog_outside),
 	FLAG_ROW(wait_for_last),
 	{ "quorumd",
 	  "fence",
 	  Q(fence),
 	  QD_FENCE_AUTO,
-	  "auto, pacemaker, agents, poison_pill, none",
-	  { { "auto", QD_FENCE_AUTO },
-	    { "agents", QD_FENCE_AGENTS },
-	    { "poison_pill", QD_FENCE_POISON_PILL },
-	    { "none", QD_FENCE_OFF } },
+	  "auto, pacemaker, agents, none",
+	  { { "auto", QD_FENCE_AUTO }, { "agents", QD_FENCE_AGENTS }, { "none", QD_FENCE_OFF } },
 	  { "", "off", "kill", "0" } },
 	{ "heuristic",
 	  "score",
@@ -295,7 +291,7 @@ CASE(quorumd_watchdog_is_a_path, NULL, is(parse_inside("<quorumd watchdog=\"/dev
 
 TEST(all_fence_modes_are_accepted)
 {
-	static const char *const modes[] = { "auto", "pacemaker", "agents", "poison_pill", "none" };
+	static const char *const modes[] = { "auto", "pacemaker", "agents", "none" };
 	char text[64];
 
 	for (unsigned mode = 0; mode <= QD_FENCE_OFF; mode++) {

@@ -92,9 +92,8 @@ static const struct row {
 	{ "quorumd", "master_wins", { "0", "on" }, { "2", "maybe" } },
 	{ "quorumd", "io_timeout", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "status_file", { "-", "/run/s" }, { "s", "" } },
-	{ "quorumd", "fence", { "auto", "poison_pill", "none" }, { "maybe", "often" } },
+	{ "quorumd", "fence", { "auto", "pacemaker", "none" }, { "maybe", "often" } },
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
-	{ "quorumd", "watchdog_outside", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "wait_for_last", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "outage_mode", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "startup_fence_delay", { "0", "never" }, { "3601s", "always" } },
@@ -278,7 +277,7 @@ TEST(obsolete_cman_attributes_are_unknown_keys)
 		lacks(allowed_of(error), name);
 		assert_false(clusterconf_is_disk_setting(name));
 	}
-	has(allowed_of(error), " watchdog_outside");
+	has(allowed_of(error), " watchdog");
 	assert_true(clusterconf_is_disk_setting("io_timeout"));
 }
 

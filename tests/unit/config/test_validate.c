@@ -25,7 +25,6 @@ static const struct {
 	WRONG(votes, BIG, "votes"),
 	WRONG(min_score, BIG, "min_score"),
 	WRONG(reboot, BIG, "reboot"),
-	WRONG(watchdog_outside, BIG, "watchdog_outside"),
 	WRONG(wait_for_last, BIG, "wait_for_last"),
 	WRONG(self_fence_on_timeout, BIG, "io_timeout"),
 	WRONG(fence, BIG, "fence"),

@@ -207,16 +207,15 @@ TEST(corosync_is_back_only_after_it_was_lost, fresh)
 
 TEST(masters_and_fencing_results_are_counted, fresh)
 {
-	static const enum qd_logmsg_id id[] = {
-		QD_LOGMSG_MASTER,	   QD_LOGMSG_TAKEOVER,	   QD_LOGMSG_MASTER_IS,
-		QD_LOGMSG_FENCE_OK,	   QD_LOGMSG_FENCE_FABRIC, QD_LOGMSG_FENCE_FAILED,
-		QD_LOGMSG_FENCE_UNDEFINED, QD_LOGMSG_FENCE_UNARMED
-	};
+	static const enum qd_logmsg_id id[] = { QD_LOGMSG_MASTER,	  QD_LOGMSG_TAKEOVER,
+						QD_LOGMSG_MASTER_IS,	  QD_LOGMSG_FENCE_OK,
+						QD_LOGMSG_FENCE_FABRIC,	  QD_LOGMSG_FENCE_FAILED,
+						QD_LOGMSG_FENCE_UNDEFINED };
 	const struct status_counts *c = &node.snapshot.counts;
 
 	for (size_t i = 0; i < sizeof(id) / sizeof(id[0]); i++)
 		(void)events_classify(&node, &(struct qd_logmsg){ .id = id[i] });
-	is(c->masters, 3), is(c->fenced, 2), is(c->fencing_failed, 1), is(c->fencing_impossible, 2);
+	is(c->masters, 3), is(c->fenced, 2), is(c->fencing_failed, 1), is(c->fencing_impossible, 1);
 }
 
 /* ---- The state that an event records ---- */

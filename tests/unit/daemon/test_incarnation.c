@@ -29,10 +29,9 @@ uint64_t daemon_now_ms(void)
 	return clock_ms;
 }
 
-void qd_engine_fence(struct qd_engine *engine, uint32_t node_id, bool poison_pill)
+void qd_engine_fence(struct qd_engine *engine, uint32_t node_id)
 {
-	(void)poison_pill;
-	engine->state.peer[node_id - 1].fence_request = QD_FENCE_REQUEST_CONFIGURED;
+	engine->state.peer[node_id - 1].fence_requested = true;
 }
 
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
@@ -191,7 +190,7 @@ static void n2_restarts(uint32_t flags)
 	n2->block.incarnation = NEXT_ONE;
 	n2->block.ext.flags = flags;
 	n2->block.ext.heartbeat_seq = 5;
-	n2->fence_request = QD_FENCE_REQUEST_NONE;
+	n2->fence_requested = false;
 	n2->fence_op = QD_FENCE_OP_IDLE;
 	cycle();
 }
@@ -389,7 +388,6 @@ static void reported_as_fenced(void)
 static void fenced_again(void)
 {
 	replies("fence n2 5", "yours ");
-	replies("fence-poison-pill n2 5", "refused the node may have rejoined");
 	replies("fence-power n2", "unknown ");
 }
 

@@ -340,14 +340,13 @@ TEST(new_watchdog_requires_a_restart_until_the_file_is_reverted, running)
 	reply_has("done");
 }
 
-/* Poison-pill fencing is not valid without the watchdog. */
-TEST(change_that_depends_on_a_new_watchdog_waits_for_the_restart_too, running)
+/* The new timeouts are too short for a watchdog, which counts in whole seconds. */
+TEST(change_that_depends_on_removing_the_watchdog_waits_for_the_restart_too, running)
 {
-	load("<cluster name=\"alpha\" config_version=\"1\"><quorumd label=\"lun\" fence=\"poison_pill\" "
-	     "watchdog=\"/dev/watchdog\"/></cluster>",
+	strcpy(d.config.watchdog, "/dev/watchdog");
+	load("<cluster name=\"alpha\" config_version=\"1\"><quorumd label=\"lun\" interval=\"50ms\" tko=\"6\"/></cluster>",
 	     true);
 	reply_has("restart required to apply watchdog and all other changes;");
-	assert_false(d.engine.state.params.poison_pill);
 }
 
 /* An automatic restart cannot change the node ID. */

@@ -213,11 +213,6 @@ TEST(running_operation_names_who_fences, setup)
 	take();
 	assert_string_equal(row->fencing.by, "fence_ipmilan");
 	is(row->fencing.has_device, true), is(row->fencing.method, 1), is(row->fencing.device, 2);
-	n2->fence_op = QD_FENCE_OP_POISON_PILL;
-	n2->last_heartbeat_ms = 700;
-	take();
-	assert_string_equal(row->fencing.by, "poison-pill");
-	is(row->fencing.since_ms, 700);
 }
 
 static void fencing_is(int wanted)

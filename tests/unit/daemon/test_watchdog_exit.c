@@ -1,9 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/*
- * Tests of qdiskd/daemon/watchdog.c: after which exits the watchdog is disarmed. Peers may
- * report this node as fenced once its watchdog must have expired, so the watchdog has to stay armed
- * whenever they could rely on it.
- */
+/* Tests of qdiskd/daemon/watchdog.c: after which exits the watchdog is disarmed. */
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
@@ -15,16 +11,8 @@
 
 static struct daemon d;
 static int driver_fd; /* receives what the daemon writes to the watchdog */
-static bool machine_shuts_down;
 
 /* ---- Replacements for the rest of the daemon ---- */
-
-int access(const char *path, int mode)
-{
-	(void)mode;
-	assert_string_equal(path, SHUTDOWN_FILE);
-	return machine_shuts_down ? 0 : -1;
-}
 
 uint64_t daemon_now_ms(void)
 {
@@ -59,7 +47,6 @@ static void armed(void)
 	memset(&d, 0, sizeof(d));
 	driver_fd = fds[0];
 	d.watchdog.device.fd = fds[1];
-	machine_shuts_down = false;
 	test_after(watchdog_remove);
 }
 
@@ -71,15 +58,6 @@ static void stopping(void)
 	d.engine.state.stop.leaving = true;
 }
 
-static void ready_for_outage_mode(void)
-{
-	struct qd_state *s = &d.engine.state;
-
-	s->params = (struct qd_params){ .node_id = 1, .nodes = 3, .outage_mode = true };
-	qd_guard_init(&s->guard, &s->params, 0);
-	assert_true(qd_outage_mode_possible(s));
-}
-
 static bool exit_disarms(void)
 {
 	char magic = 0;
@@ -88,29 +66,12 @@ static bool exit_disarms(void)
 	return read(driver_fd, &magic, 1) == 1 && magic == 'V';
 }
 
-/* ---- It stays armed ---- */
+/* ---- The tests ---- */
 
 CASE(watchdog_stays_armed_after_an_error_exit, armed, is(exit_disarms(), false))
 
-CASE(watchdog_stays_armed_after_an_error_exit_during_a_shutdown, armed, machine_shuts_down = true,
-     is(exit_disarms(), false))
+CASE(watchdog_stays_armed_if_the_stop_has_not_ended_the_vote, armed,
+     d.engine.state.stop.wanted = true, is(exit_disarms(), false))
 
-CASE(watchdog_stays_armed_after_an_error_exit_in_outage_mode, armed, ready_for_outage_mode(),
-     is(exit_disarms(), false))
-
-CASE(watchdog_stays_armed_if_the_shutdown_record_was_not_written, stopping,
-     is(exit_disarms(), false))
-
-CASE(watchdog_stays_armed_during_a_shutdown_with_poison_pill_fencing, stopping,
-     machine_shuts_down = true, d.params.poison_pill = true, is(exit_disarms(), false))
-
-/* ---- It is disarmed ---- */
-
-CASE(watchdog_is_disarmed_after_the_shutdown_record, stopping, d.engine.state.stop.left_ms = 1,
-     is(exit_disarms(), true))
-
-CASE(watchdog_is_disarmed_by_a_clean_stop_in_outage_mode, stopping, ready_for_outage_mode(),
-     is(exit_disarms(), true))
-
-CASE(watchdog_is_disarmed_during_a_shutdown_with_other_fencing, stopping, machine_shuts_down = true,
+CASE(watchdog_is_disarmed_by_a_clean_stop_even_without_a_shutdown_record, stopping,
      is(exit_disarms(), true))

@@ -132,12 +132,11 @@ static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
 	*ret_max = 1;
 }
 
-static uint32_t op_pet(void *ctx)
+static void op_pet(void *ctx)
 {
 	(void)ctx;
 	w.pets++;
 	record_call('P');
-	return 2000;
 }
 
 static void op_send_liveness(void *ctx, struct qd_liveness_msg msg)

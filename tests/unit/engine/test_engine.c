@@ -174,9 +174,6 @@ TEST(engine_late_ticks_are_recorded_in_the_history, following)
 			 0);
 }
 
-CASE(engine_armed_watchdog_is_in_the_block, following, follow(2),
-     is(qd_block_decode(w.write.bytes, w.write.size, ME, &block), QD_CORRUPT_NONE),
-     assert_true(block.ext.flags &QD_EXT_ARMED), is(block.ext.watchdog_ms, 2000))
 CASE(engine_failed_read_writes_nothing, following, tick(), read_ends(QD_IO_ERROR), is(w.writes, 0),
      is(engine.phase, QD_PHASE_IDLE), tick(), is(w.reads, 2))
 CASE(engine_corrupt_slot_is_decoded_as_corrupt, following, w.disk[3 * SLOT + 40] ^= 1, cycle(),

@@ -200,5 +200,5 @@ TEST(method_turns_the_node_on_again_after_the_daemon_has_stopped, agents_setup)
 	is(done_count, 0);
 }
 
-CASE(poison_pill_mode_runs_the_methods_on_request, agents_setup,
-     config.fence = QD_FENCE_POISON_PILL, is(fence_2("a=1"), QD_FENCE_SUCCESS))
+CASE(fence_none_runs_the_methods_on_request, agents_setup, config.fence = QD_FENCE_OFF,
+     is(fence_2("a=1"), QD_FENCE_SUCCESS))

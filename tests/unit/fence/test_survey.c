@@ -197,6 +197,4 @@ TEST(survey_reports_fencing_that_may_leave_a_node_running_even_if_pacemaker_is_s
 	assert_true(may_leave_running(NVPAIR("have-watchdog", "true"), "", 102));
 	assert_true(may_leave_running("", DEVICE("a", "fence_sbd", ""), 0));
 	assert_true(may_leave_running("", DEVICE_FOR("a", "n2") DEVICE("b", "fence_scsi", ""), 0));
-	assert_true(may_leave_running(
-		"", DEVICE("a", "fence_qdisk", NVPAIR("method", "poison_pill")), 0));
 }

@@ -106,8 +106,7 @@ const struct row status_ext_rows[] = {
 	{ 112 + 48, "0700000000000000" },  /* members 1 2 3 */
 	{ 112 + 56, "0500000000000000" },  /* view 1 3 */
 	{ 112 + 64, "b1b2b3b4b5b6b7b8" },  /* nodes with an eviction notice */
-	{ 112 + 72, "00000011" },	   /* voting, armed */
-	{ 112 + 76, "00001388" },	   /* watchdog 5000 ms */
+	{ 112 + 72, "00000021" },	   /* voting, low score */
 	{ 112 + 80, "0000012c" },	   /* read 300 us */
 	{ 112 + 84, "00000190" },	   /* releases the incarnation with the tag 400 */
 	{ 112 + 344, "0000000102030405" }, /* last quorate membership: generation */
@@ -199,12 +198,11 @@ struct qd_block make_block(bool ext)
 	b.ext.ring.node_id = 1;
 	b.ext.ring.seq = 420;
 	b.ext.members = qd_bit(1) | qd_bit(2) | qd_bit(3);
-	b.ext.flags = QD_EXT_VOTING | QD_EXT_ARMED;
+	b.ext.flags = QD_EXT_VOTING | QD_EXT_SCORE_LOW;
 	b.ext.view = qd_bit(1) | qd_bit(3);
 	b.ext.nodes = qd_nodes_up_to(4);
 	b.ext.successor = 3;
 	b.ext.notices = 0xb8b7b6b5b4b3b2b1u;
-	b.ext.watchdog_ms = 5000;
 	b.ext.releases = 400;
 	b.ext.last_quorate =
 		(struct qd_last_quorate){ .generation = 0x0102030405, .members = 0x106 };
@@ -268,7 +266,6 @@ void assert_same_ext(const struct qd_status_ext *a, const struct qd_status_ext *
 	assert_true(a->view == b->view);
 	assert_int_equal(a->successor, b->successor);
 	assert_true(a->notices == b->notices);
-	assert_int_equal(a->watchdog_ms, b->watchdog_ms);
 	assert_int_equal(a->releases, b->releases);
 	assert_int_equal(a->last_quorate.generation, b->last_quorate.generation);
 	assert_int_equal(a->last_quorate.members, b->last_quorate.members);

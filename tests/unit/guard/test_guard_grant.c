@@ -54,8 +54,8 @@ CASE(mark_keeps_old_view_if_not_wanted, voting, begin_sync(N1 | N3), stamp(0), m
 CASE(view_from_caller_is_overwritten, started, stamp(0), stamped.ext.view = N3,
      qd_guard_stamp(&guard, &params, &stamped, now), no_mark())
 CASE(flags_of_guard_are_overwritten_and_others_are_kept, connected, erase(2), read_slots(),
-     stamp(QD_EXT_IN_USE | QD_EXT_COROSYNC_RESTARTED | QD_EXT_ARMED),
-     is(stamped.ext.flags, QD_EXT_ARMED))
+     stamp(QD_EXT_IN_USE | QD_EXT_COROSYNC_RESTARTED | QD_EXT_SCORE_LOW),
+     is(stamped.ext.flags, QD_EXT_SCORE_LOW))
 CASE(block_has_in_use_flag_if_disk_is_in_use, started, stamp(0),
      is(stamped.ext.flags, QD_EXT_IN_USE))
 CASE(block_records_membership_quorum_and_timings, started, stamp(0),

@@ -115,9 +115,6 @@ TEST(device_that_leaves_the_node_running_is_recognized)
 	assert_true(device_of(BMC(NVPAIR("network_fencing", "on")))->isolates);
 	assert_true(
 		device_of(PRIMITIVE("fence_x", META(NVPAIR("provides", "unfencing"))))->isolates);
-	assert_true(device_of(PRIMITIVE("fence_qdisk", SET(NVPAIR("method", "poison_pill"))))
-			    ->poison_pill);
-	assert_false(device_of(BMC(NVPAIR("method", "poison_pill")))->poison_pill);
 }
 
 TEST(switch_leaves_the_node_running_even_if_the_cib_does_not_say_so)

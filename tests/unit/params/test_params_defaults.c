@@ -215,17 +215,6 @@ TEST(policy_defaults_can_be_overridden, three)
 	assert_true(params.self_fence_on_timeout);
 }
 
-TEST(poison_pill_fencing_is_rejected_without_a_watchdog, three)
-{
-	config.fence = QD_FENCE_POISON_PILL;
-	assert_rejected("<quorumd>: attribute fence: poison_pill needs a watchdog",
-			"/dev/watchdog");
-	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
-	assert_accepted();
-	assert_true(params.fencing);
-	assert_true(params.poison_pill);
-}
-
 TEST(proxmox_keeps_its_watchdog_and_its_fencing, two)
 {
 	cs_config.proxmox = true;
@@ -236,8 +225,6 @@ TEST(proxmox_keeps_its_watchdog_and_its_fencing, two)
 	assert_rejected("Proxmox VE needs this watchdog");
 	strcpy(config.watchdog, "/dev/watchdog1");
 	assert_accepted();
-	config.fence = QD_FENCE_POISON_PILL;
-	assert_rejected("set fence to none");
 }
 
 TEST(outage_mode_is_rejected_on_proxmox_without_the_advice_to_fence, two)
@@ -248,17 +235,6 @@ TEST(outage_mode_is_rejected_on_proxmox_without_the_advice_to_fence, two)
 	cs_config.proxmox = true;
 	assert_rejected("set outage_mode to 0");
 	assert_false(found(QD_SEV_ERROR, (const char *const[]){ "set fence to auto", NULL }));
-}
-
-TEST(poison_pill_fencing_in_a_virtual_machine_needs_watchdog_outside, three)
-{
-	config.fence = QD_FENCE_POISON_PILL;
-	memcpy(config.watchdog, "/dev/watchdog", sizeof("/dev/watchdog"));
-	cs_config.virtual_machine = true;
-	assert_rejected("<quorumd>: attribute fence: poison_pill is not safe in a virtual machine",
-			"watchdog_outside to 1");
-	config.watchdog_outside = 1;
-	assert_accepted();
 }
 
 CASE(fence_delays_are_seconds, three, config.post_fail_delay_s = 3, config.post_join_delay_s = 20,

@@ -46,8 +46,8 @@ CASE(successful_fencing_is_not_repeated, master_fencing_node_3,
  * that the node is still cut off. */
 CASE(storage_fencing_is_forgotten_if_the_node_runs_on_without_eviction, master,
      fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC),
-     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_FABRIC_FENCED), cycles(2),
-     is(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_ALLOWED))
+     is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_FABRIC_FENCED), cycles(2),
+     is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_ALLOWED))
 
 /* Shared storage is safe, so Pacemaker may start the services. For every other purpose the node
  * counts as not fenced. */
@@ -57,8 +57,7 @@ TEST(fabric_fencing_is_not_repeated_and_does_not_count_as_power_fencing, master_
 	cycles(10 * TKO);
 	assert_int_equal(m.fences, 1);
 	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FABRIC], 1);
-	assert_int_equal(qd_fence_check(&m.s, 3, false), QD_FENCE_STATUS_FABRIC_FENCED);
-	assert_int_equal(qd_fence_check(&m.s, 3, true), QD_FENCE_STATUS_UNARMED);
+	assert_int_equal(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_FABRIC_FENCED);
 	assert_false(m.eviction.fenced);
 	assert_int_equal(written()->ext.fence_result, QD_FENCE_SUCCESS);
 	writes_again(PEER_INCARNATION(3));

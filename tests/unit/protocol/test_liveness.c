@@ -49,18 +49,6 @@ TEST(disk_failure_report_is_retracted_after_successful_write, follower)
 	assert_int_equal(m.liveness_msgs[false], 1);
 }
 
-/* Poison-pill fencing counts from a peer's last possible pet, and this node's report of a failed
- * disk may have allowed the peer to keep petting. */
-TEST(retracting_disk_failure_report_updates_last_possible_pet_of_peers, follower)
-{
-	alarm_at(WITHDRAW_TIMEOUT);
-	tick();
-	read_done(/* tick */ true, WITHDRAW_TIMEOUT);
-	write_done(WITHDRAW_TIMEOUT + 10);
-	assert_int_equal(peer_state(1)->last_possible_pet_ms, m.tick_ms + WITHDRAW_TIMEOUT + 10);
-	assert_int_equal(peer_state(3)->last_possible_pet_ms, m.tick_ms + WITHDRAW_TIMEOUT + 10);
-}
-
 CASE(disk_failure_report_survives_new_incarnation, follower, alarm_at(HEARTBEAT_TIMEOUT),
      is(m.s.self.incarnation, NEXT_INCARNATION), alarm_at(HEARTBEAT_TIMEOUT + 10),
      is(m.liveness_msgs[false], 0))
@@ -216,10 +204,6 @@ static unsigned pets_at(uint64_t after_ms, uint64_t acked_ms)
 
 CASE(petting_stops_when_node_is_no_longer_safe_from_eviction, armed,
      is(pets_at(WITHDRAW_TIMEOUT - 1, 0), 1), is(pets_at(WITHDRAW_TIMEOUT, 0), 0))
-
-CASE(block_omits_armed_flag_during_disk_outage, armed, m.in.watchdog_ms = 5000,
-     m.s.params.fencing = true, cycle(), is(written()->ext.flags &QD_EXT_ARMED, QD_EXT_ARMED),
-     m.s.liveness.disk_outage = true, cycle(), is(written()->ext.flags &QD_EXT_ARMED, 0))
 
 TEST(petting_continues_while_liveness_acks_arrive, armed)
 {

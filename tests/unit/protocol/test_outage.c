@@ -329,7 +329,7 @@ TEST(peer_that_has_rejoined_must_be_fenced_again, has_won)
 {
 	members_are(3);
 	ticks_without_disk(1);
-	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_ALLOWED);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_ALLOWED);
 	is_alone();
 	is(m.vote.vote.cast, false);
 	fences_in_round(1);
@@ -424,10 +424,9 @@ CASE(node_that_has_never_read_the_disk_stops_at_once, boots_alone_without_disk,
 
 CASE(quorate_node_serves_a_request_without_a_master, trio_outage, members_are(6),
      requests_fencing(1), ticks_without_disk(1), is(m.fenced, 1),
-     fencing_succeeds(1, /* first_hand */ true),
-     is(qd_fence_check(&m.s, 1, false), QD_FENCE_STATUS_DONE))
+     fencing_succeeds(1, /* first_hand */ true), is(qd_fence_check(&m.s, 1), QD_FENCE_STATUS_DONE))
 CASE(inquorate_node_refuses_a_request, trio_outage, is_alone(),
-     is(qd_fence_check(&m.s, 1, false), QD_FENCE_STATUS_NO_QUORUM))
+     is(qd_fence_check(&m.s, 1), QD_FENCE_STATUS_NO_QUORUM))
 
 /* ---- The watchdog ---- */
 
@@ -451,18 +450,6 @@ CASE(node_that_is_not_ready_self_fences_without_the_disk, pair,
 CASE(watchdog_may_be_disarmed_without_a_shutdown_record, pair_outage,
      is(qd_may_disarm(&m.s), false), event(QD_INPUT_STOP, 60), ticks_without_disk(3),
      is(qd_may_disarm(&m.s), true))
-
-TEST(poison_pill_is_refused_for_a_peer_that_announces)
-{
-	runs_as(1, 3);
-	peer(3)->ext.watchdog_ms = 5000;
-	peer(3)->ext.flags = QD_EXT_ARMED;
-	cycles(2);
-	is(qd_fence_check(&m.s, 3, /* poison_pill */ true), QD_FENCE_STATUS_ALLOWED);
-	peer(3)->ext.flags |= QD_EXT_OUTAGE_MODE;
-	cycles(2);
-	is(qd_fence_check(&m.s, 3, /* poison_pill */ true), QD_FENCE_STATUS_UNARMED);
-}
 
 /* ---- With the disk: one of a pair ---- */
 

@@ -305,7 +305,7 @@ TEST(vote_is_withdrawn_and_requests_are_refused_when_the_turn_is_over, pacemaker
 	cycles(3);
 	is(m.cast, 0);
 	is(m.s.vote.reason, QD_REASON_TURN_OVER);
-	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_TURN_OVER);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_TURN_OVER);
 	cycles(20);
 	is(m.s.role, QD_STATE_MASTER); /* corosync still reports quorum */
 	quorum_is_lost();
@@ -404,9 +404,9 @@ TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 {
 	fencing_is_requested();
 	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_SUCCESS);
-	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_IN_PROGRESS);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_IN_PROGRESS);
 	cycle();
-	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_DONE);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_DONE);
 	is(m.evictions, 1);
 	is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0);
 }
@@ -417,7 +417,7 @@ TEST(fencing_is_reported_without_an_eviction_if_the_disk_fails, winner)
 	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_SUCCESS);
 	for (unsigned i = 0; i < 6; i++)
 		read_fails(QD_IO_ERROR);
-	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_DONE);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_DONE);
 	is(m.evictions, 0);
 }
 
@@ -425,7 +425,7 @@ TEST(separated_node_is_evicted_after_it_was_cut_off_from_storage, winner)
 {
 	fencing_is_requested_and_ends(QD_FENCE_FABRIC);
 	is(m.evictions, 1);
-	is(qd_fence_check(&m.s, 2, false), QD_FENCE_STATUS_FABRIC_FENCED);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_FABRIC_FENCED);
 }
 
 TEST(former_master_bids_again_only_if_its_successor_does_not)

@@ -59,7 +59,7 @@ TEST(outdated_node_neither_votes_nor_bids_nor_fences, outdated)
 	is(m.s.role, QD_STATE_NONE);
 	is(m.s.vote.reason, QD_REASON_STARTUP_WAIT);
 	is(m.votes[1] + m.fences + m.evictions + m.logged[QD_LOGMSG_BID], 0);
-	is(qd_fence_check(&m.s, 1, /* poison_pill */ false), QD_FENCE_STATUS_NO_MASTER);
+	is(qd_fence_check(&m.s, 1), QD_FENCE_STATUS_NO_MASTER);
 	assert_true(qd_peer_awaited(&m.s, 1));
 }
 

@@ -178,7 +178,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	}
 	s->master_wins = s->failing.write = s->outage.active = s->outage.possible = false;
 	s->maintenance_s = 0;
-	s->fences = s->fences_by_disk = s->pacemaker.action_off = true;
+	s->fences = s->pacemaker.action_off = true;
 	s->pacemaker.state = SURVEY_RUNNING;
 	s->pacemaker.cluster.maintenance_mode = s->pacemaker.cluster.fencing_disabled = true;
 	s->pacemaker.cluster.freezes = s->pacemaker.may_only_isolate = true;

@@ -217,24 +217,6 @@ TEST(active_node_without_qdiskd_does_not_help_a_node_in_standby, trio)
 	has(reply, "n2 keeps quorum with 4 of 5 votes, n3 loses it, but n2 is in standby");
 }
 
-CASE(poison_pill_cannot_fence_a_node_without_qdiskd, trio, snapshot.fences_by_disk = true,
-     snapshot.node[2].up = false, expect(FAILS, "master disk "),
-     has(reply, "fencing needs a working qdiskd on n3"))
-
-/* Three of the four nodes are quorate without the disk, but none of them can write a poison pill. */
-TEST(poison_pill_needs_a_survivor_with_qdiskd, trio)
-{
-	snapshot.node[3] = snapshot.node[2];
-	snapshot.node[3].id = snapshot.node_count = 4;
-	(void)snprintf(snapshot.node[3].name, sizeof(snapshot.node[3].name), "n4");
-	snapshot.corosync.members = snapshot.quorate_set = cluster->nodes.online |= qd_bit(4);
-	snapshot.votes = 1;
-	snapshot.fences_by_disk = true;
-	snapshot.node[1].up = snapshot.node[2].up = snapshot.node[3].up = false;
-	expect(FAILS, "disk ");
-	has(reply, "fencing needs a working qdiskd on n2, n3 and n4");
-}
-
 CASE(unclean_node_blocks_every_recovery, trio, cluster->nodes.unclean = N3, expect(FAILS, "disk "),
      has(reply, "Pacemaker is still waiting for n3 to be fenced"))
 

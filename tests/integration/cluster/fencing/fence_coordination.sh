@@ -90,20 +90,6 @@ node_that_boots_by_itself_is_not_rebooted_again() {
 	rm "$RIG_ST/power-broken"
 }
 
-# The nodes have no watchdog, so nothing would reset a node that cannot read its eviction.
-poison_pill_fencing_is_rejected_without_watchdog() {
-	local since master victim output
-	both_nodes_restore
-	master=$(master_of 1) victim=$(others "$(master_of 1)")
-	since=$(rig_now)
-	! output=$(node_exec "$master" timeout 20 fence_qdisk -m poison_pill -o off -n "n$victim" 2>&1) || return 1
-	diag "$output"
-	[[ "$output" == "fence_qdisk: n$victim: "*"armed watchdog"* ]]
-	[ "$(ms_between "$since" "$(rig_now)")" -lt 3000 ]
-	node_on "$victim"
-	agree 1 2
-}
-
 living_node_is_fenced_on_demand() {
 	local since master victim
 	both_nodes_restore
@@ -275,7 +261,6 @@ check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 |
 
 cluster_start 2 lag=2 transport=udpu token=3000 lun=faulty
 boot fence_qdisk
-scenario poison_pill_fencing_is_rejected_without_watchdog
 scenario death_is_fenced_at_once_and_joined_by_pacemaker
 scenario_long living_node_is_fenced_on_demand
 scenario node_that_boots_by_itself_is_not_rebooted_again

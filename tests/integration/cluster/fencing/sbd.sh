@@ -1,10 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # sbd.sh: run sbd alongside qdiskd, on a separate disk. sbd must trust the quorum that the
-# quorum disk provides, its poison pill must work, and neither daemon may disturb the other. The
-# test also runs qdiskd's own poison-pill fencing (fence="poison_pill") and prints how long each method
-# takes. Last, it checks that neither of sbd's modes is combined with outage mode. Needs sbd, Pacemaker
-# and FUSE.
+# quorum disk provides, its poison pill must work, and neither daemon may disturb the other. Last,
+# the test checks that neither of sbd's modes is combined with outage mode. Needs sbd, Pacemaker and FUSE.
 # shellcheck source=tests/integration/cluster/fencer.inc
 . "$(dirname "$0")/../fencer.inc"
 # shellcheck source=tests/lib/rig/watchdog.sh
@@ -81,52 +79,6 @@ sbd_poison_pill_resets_victim_and_peer_stays_quorate() {
 	sbd_runs "$winner"
 }
 
-# The victim reads its eviction notice in its next cycle. It counts as fenced only once its watchdog
-# would have reset it anyway. sbd, by comparison, writes its message and waits for a configured
-# time.
-node_is_fenced_over_the_quorum_disk_by_its_poison_pill() {
-	local since winner
-	both_join
-	winner=$(a_master)
-	since=$(rig_now)
-	poison_pill_fences "$winner" "$(others "$winner")" reboot
-	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
-	never_lost_quorum "$winner" "$since"
-	no_node_fenced "$since" # no fence agent was used
-	sbd_runs "$winner"
-}
-
-# The victim's qdiskd is stalled and cannot read its eviction notice, so the watchdog resets the
-# node.
-node_is_fenced_over_the_quorum_disk_by_its_watchdog() {
-	local since winner victim
-	both_join
-	winner=$(a_master)
-	victim=$(others "$winner")
-	since=$(rig_now)
-	qdiskd_freeze "$victim"
-	poison_pill_fences "$winner" "$victim" power
-	watchdog_logged "$victim" expired
-	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$winner"
-	never_lost_quorum "$winner" "$since"
-	no_node_fenced "$since"
-}
-
-# With fence="poison_pill", the master uses poison-pill fencing for every node that it evicts, unrequested.
-node_that_has_lost_its_power_is_fenced_over_the_quorum_disk() {
-	local since winner victim before
-	both_join
-	winner=$(a_master)
-	victim=$(others "$winner")
-	before=$(log_count "$winner" "fence node $CONF_name$victim success")
-	since=$(rig_now)
-	node_power_cut "$victim"
-	await $((3 * (RIG_MASTER_S + 5))) log_grown "$winner" "fence node $CONF_name$victim success" "$before"
-	await 6 status_is "$winner" '"\(.last_fence.node) \(.last_fence.result)"' "$victim success"
-	diag "fenced over the LUN $(ms_between "$since" "$(rig_now)") ms after its power was cut"
-	no_node_fenced "$since"
-}
-
 victim_rejoins_both_sbd_and_qdiskd() {
 	all_runs # sbd clears the message in the victim's slot when it starts
 	no_node_fenced "$since"
@@ -188,15 +140,12 @@ sbd_disk_create() {
 		{ sed 's/^/# /' "$RIG_ST/sbd.out"; echo "Bail out! sbd cannot use its LUN"; exit 99; }
 }
 
-cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/fakedog/watchdog" watchdog_outside="1" fence="poison_pill"'
+cluster_start 2 name=pcmk- votes=1 data=4M quorumd='watchdog="/run/fakedog/watchdog" fence="none"'
 pacemaker_configure stonith-enabled=true < /dev/null
 sbd_disk_create
 scenario sbd_and_qdiskd_run_on_separate_disks
 scenario sbd_trusts_quorum_with_generated_sync_timeout
 scenario sbd_poison_pill_resets_victim_and_peer_stays_quorate
-scenario node_is_fenced_over_the_quorum_disk_by_its_poison_pill
-scenario_long node_is_fenced_over_the_quorum_disk_by_its_watchdog
-scenario_long node_that_has_lost_its_power_is_fenced_over_the_quorum_disk
 scenario_long victim_rejoins_both_sbd_and_qdiskd
 scenario_long eviction_by_qdiskd_leaves_sbd_of_the_winner_alone
 scenario_long sbd_distrusts_the_quorum_with_corosyncs_default

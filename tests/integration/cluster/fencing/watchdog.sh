@@ -108,41 +108,36 @@ watchdog_resets_a_node_whose_daemon_was_killed() {
 	both_start
 }
 
-# The peers do not know that the daemon has stopped, so they may rely on its watchdog.
-stop_without_a_shutdown_record_leaves_the_watchdog_armed() {
+stop_without_a_shutdown_record_disarms_the_watchdog() {
 	lun_all err w
 	service_signal qdiskd 2 TERM
-	await 30 log_contains 2 "watchdog /run/fakedog/watchdog stays armed"
+	await 30 service_ended qdiskd 2
+	await 6 watchdog_last 2 disarmed
 	log_contains 2 "write failed: Input/output error; retrying"
 	[ "$(log_count 2 "write failed: ")" = 1 ]
 	await 15 status_is 1 '.counts.io_errors > 0 and .latency.failing != null' true
-	await 15 node_off 2
-	watchdog_logged 2 expired
+	node_on 2
 	lun_all ok
 	both_start
 }
 
-# The daemon reads its eviction, may not reboot the node, and exits.
+# A request evicts the node, although no device can fence it. Its daemon reads the eviction,
+# may not reboot the node, and exits.
 self_fence_that_cannot_reboot_leaves_the_watchdog_armed() {
 	local master victim
 	master=$(a_master)
 	victim=$(others "$master")
-	poison_pill_fences "$master" "$victim" power
+	refute node_exec "$master" timeout 20 "$RIG_BUILD/fence_qdisk" -n "$victim"
+	await 30 node_off "$victim"
 	log_contains "$victim" "self-fence denied"
 	watchdog_logged "$victim" expired
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$master"
 	both_start
 }
 
-# The stalled daemon cannot read its eviction notice, so poison-pill fencing relies on the watchdog.
 watchdog_resets_a_node_whose_daemon_is_stalled() {
-	local master victim
-	master=$(a_master)
-	victim=$(others "$master")
-	qdiskd_freeze "$victim"
-	poison_pill_fences "$master" "$victim" power
-	watchdog_logged "$victim" expired
-	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$master"
+	qdiskd_freeze 2
+	expires_and_is_reset 2
 	both_start
 }
 
@@ -231,7 +226,7 @@ watchdog_that_is_missing_is_refused() {
 }
 
 # Fencing is not configured, so that only the watchdog can reset a node.
-cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/fakedog/watchdog" watchdog_outside="1"'
+cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/fakedog/watchdog" fence="agents"'
 scenario watchdog_is_armed_at_startup_and_petted_in_each_cycle
 scenario watchdog_is_petted_while_all_nodes_report_disk_failure
 scenario_long watchdog_expires_when_disk_returns_only_for_peer
@@ -243,7 +238,7 @@ scenario watchdog_resets_a_node_whose_daemon_was_killed
 scenario self_fence_that_cannot_reboot_leaves_the_watchdog_armed
 scenario watchdog_resets_a_node_whose_daemon_is_stalled
 scenario stalled_corosync_is_killed_and_its_node_stays_up
-scenario stop_without_a_shutdown_record_leaves_the_watchdog_armed
+scenario stop_without_a_shutdown_record_disarms_the_watchdog
 scenario watchdog_of_another_program_is_refused
 scenario watchdog_with_too_long_minimum_timeout_is_rejected_and_disarmed
 scenario watchdog_that_is_missing_is_refused
