@@ -266,17 +266,17 @@ SCENARIO(node_that_dies_is_fenced_as_soon_as_corosync_drops_it)
 	}
 }
 
-/* The pause is longer than the token timeout, and fencing fails. A successor is elected but has to
- * wait. */
+/* The pause is longer than the token timeout. A successor is elected but has to wait. */
 SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
-	s.fence_ok_per_mille = 0;
 	for (s.seed = 1; s.seed <= 10; s.seed++) {
 		sim_stage(w, s);
 		sim_freeze(w, &w->node[0]);
 		sim_stage_pass(w, 4 * SECOND);
+		EXPECT(w->node[1].d.engine.state.elect.bid_held,
+		       "node 2 does not wait as the successor");
 		sim_thaw(w, &w->node[0]);
 		sim_stage_pass(w, SECOND);
 		expect_no_disruption(w, 5, 7);
