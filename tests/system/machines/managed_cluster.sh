@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
 # Runs the pcs commands of qdisk-setup(7) on two fresh Debian machines, and then its crmsh
-# commands on the same cluster. Needs root. Prints TAP.
+# commands on the same cluster. In between, pcs stops, starts, adds and removes nodes. Needs root.
+# Prints TAP.
 #
 # Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
@@ -13,24 +14,11 @@ cd "$(dirname "$0")/../../.." || exit 99
 . tests/system/machines/machine.inc
 # shellcheck source=tests/system/machines/power.inc
 . tests/system/machines/power.inc
+# shellcheck source=tests/system/machines/cluster.inc
+. tests/system/machines/cluster.inc
 # shellcheck source=tests/integration/cluster/page.inc
 . tests/integration/cluster/page.inc
 machines_or_skip managers pcs crmsh openssh-server sudo
-
-packages() {
-	local n
-	for n in 1 2; do
-		power_agent $n secret
-		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$M/n$n/upper/root/"
-	done
-	machine_on 1 && machine_on 2 || return 1
-	for n in 1 2; do
-		machine "$n" sh -c 'dpkg -i /root/*.deb
-			printf "127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts
-			echo hacluster:secret | chpasswd' > "$M/dpkg" 2>&1 || { sed 's/^/# /' "$M/dpkg"; return 1; }
-		machine "$n" systemctl start pcsd
-	done
-}
 
 # page SECTION [N]: run the commands in this section of qdisk-setup(7) on machine N (default 1), and
 # show their output. qdisk-tool gets --yes, because there is no terminal for its prompts.
@@ -39,15 +27,14 @@ page() {
 	commands=$(page_commands qdisk-setup.7 "$1" | grep .) || { diag "there are no commands in '$1'"; return 1; }
 	while read -r _ line; do
 		case $line in 'qdisk-tool add-disk '* | 'qdisk-tool remove-disk') line="${line/mapper\//} --yes" ;; esac
-		diag "n$n# $line"
-		machine "$n" timeout 600 sh -c "$line" < /dev/null 2>&1 | sed 's/^/#     /' || return 1
+		on "$n" "$line" || return 1
 	done <<< "$commands"
 }
 two_node() { machine 1 corosync-quorumtool -s | grep -q '^Flags:.*2Node'; }
 state() {
 	local n
 	for n in 1 2; do
-		machine "$n" cat /etc/corosync/corosync.conf 2>&1 | sed "s/^/# n$n: /"
+		machine "$n" sh -c 'cat /etc/corosync/corosync.conf; qdisk-tool status' 2>&1 | sed "s/^/# n$n: /"
 		machine "$n" journalctl -n 40 --no-hostname 2>&1 | sed "s/^/# n$n: /"
 	done
 }
@@ -62,15 +49,53 @@ service() {	# FENCING_SECTION SERVICE_SECTION
 	step "power_cut_moves_the_address_by_$manager" address_moves
 }
 
+# is_healthy VOTES NODE...: each node counts all these votes, and would survive the next failure.
+is_healthy() {
+	local n
+	for n in "${@:2}"; do
+		[ "$(machine "$n" qdisk-tool status --get safe,corosync.total_votes 2> /dev/null)" = "true,$1" ] || return 1
+	done
+}
+daemon_is_stopped() { [ "$(machine "$1" systemctl is-active qdiskd)" = inactive ]; }
+
+# node_stops_and_starts master|follower: pcs needs no --force, and the other node keeps its quorum.
+node_stops_and_starts() {
+	local node other losses
+	await is_healthy 3 1 2 && node=$(machine 1 qdisk-tool status --get master) || return 1
+	[ "$1" = master ] || node=$((3 - node))
+	other=$((3 - node))
+	losses=$(quorum_losses $other)
+	on "$node" 'pcs cluster stop' && await daemon_is_stopped "$node" && await has_address $other &&
+		on "$node" 'pcs cluster start --wait=120' && await is_healthy 3 1 2 && [ "$(quorum_losses $other)" = "$losses" ]
+}
+
+# n1 has fenced no node if its fence agent has written no log.
+first_node_waits_until_pcs_confirms_its_peer() {
+	on 2 'pcs cluster stop' && await daemon_is_stopped 2 && on 1 'rm -f /root/power.log; pcs cluster stop --force' &&
+		on 1 'pcs cluster start --wait=120' && await waits_for_its_peer 1 &&
+		on 1 'pcs stonith confirm n2 --force' && await has_address 1 &&
+		on 2 'pcs cluster start --wait=120' && await is_healthy 3 1 2 && machine 1 test ! -e /root/power.log
+}
+waits_for_its_peer() { [ "$(machine "$1" qdisk-tool status --get vote.reason)" = startup-wait ]; }
+
+# The removal uses only pcs. changes.sh tests "qdisk-tool remove-node".
+node_is_added_and_removed() {
+	local losses
+	losses=$(quorum_losses 1 2)
+	nodes_install 3 && node_add 3 && await is_healthy 5 1 2 3 &&
+		on 1 'pcs cluster node remove n3; pcs stonith delete fence-n3' && await daemon_is_stopped 3 &&
+		machine_off 3 && await is_healthy 3 1 2 && [ "$(quorum_losses 1 2)" = "$losses" ]
+}
+
 manager=pcs
 machines_begin "$root.managers/upper:$root" || exit 99
 power_switch &
 trap 'kill '$!'; machines_end' EXIT
 begun=$SECONDS
-step packages_are_installed packages
+step packages_are_installed nodes_install 1 2
 examples_go() { page "Removing Debian's sample cluster" 1 && page "Removing Debian's sample cluster" 2; }
 step debian_example_configuration_is_removed examples_go
-step pcs_makes_a_cluster page "Creating a cluster with pcs instead"
+step pcs_makes_a_cluster page "Creating a cluster with pcs"
 step quorum_disk_is_added page "Adding the quorum disk"
 step quorum_disk_votes await by_the_disk
 check pcs_shows_quorum_disk_status page "Showing the status with pcs"
@@ -85,20 +110,14 @@ check qdevice_status_socket_answers_proxmox_query status_socket
 service "Creating fence devices with pcs" "Creating a service with pcs"
 step cluster_stops_and_starts page "Stopping and starting with pcs"
 step quorum_disk_votes_again await by_the_disk
+step pcs_stops_and_starts_the_follower node_stops_and_starts follower
+step pcs_stops_and_starts_the_master node_stops_and_starts master
+step first_node_waits_until_pcs_confirms_its_peer first_node_waits_until_pcs_confirms_its_peer
+step pcs_adds_and_removes_a_node node_is_added_and_removed
 step quorum_disk_is_removed page "Removing the quorum disk"
 check two_node_mode_is_restored_by_pcs await two_node
 
-# crmsh reaches the nodes by ssh, as root.
-pcs_goes() {
-	local n
-	machine 1 sh -c 'ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519
-		cat /root/.ssh/id_ed25519.pub > /root/.ssh/authorized_keys
-		echo "StrictHostKeyChecking no" > /root/.ssh/config; tar -C /root -c .ssh' > "$M/ssh" || return 1
-	for n in 1 2; do
-		machine "$n" sh -c 'rm -f /var/lib/pcsd/known-hosts; tar -C /root -x; systemctl stop pcsd; systemctl start ssh' < "$M/ssh" || return 1
-	done
-	machine 1 ssh n2 true && machine 1 cibadmin --erase --force
-}
+pcs_goes() { crmsh_take_over 1 2 && machine 1 cibadmin --erase --force; }
 manager=crmsh
 begun=$SECONDS
 step crmsh_takes_over pcs_goes

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# other_tools.sh [migration | creation]: the packages work with the real corosync-qdevice, pcs, crmsh
+# other_tools.sh [migration | units]: the packages work with the real corosync-qdevice, pcs, crmsh
 # and Ansible, and the confined systemd units do their jobs. By default, both parts run. Needs root.
 # Prints TAP.
 #
@@ -14,15 +14,11 @@ cd "$(dirname "$0")/../../.." || exit 99
 . tests/system/machines/machine.inc
 # shellcheck source=tests/system/machines/power.inc
 . tests/system/machines/power.inc
+# shellcheck source=tests/system/machines/cluster.inc
+. tests/system/machines/cluster.inc
 machines_or_skip ansible pcs crmsh openssh-server sudo ansible-core python3-apt corosync-qdevice corosync-qnetd
 
-# typed NODE COMMANDS: run the commands until one fails, and show their output. It is kept for "output_has".
-typed() {
-	diag "n$1# ${2//$'\n'/;}"
-	machine "$1" timeout 600 sh -ec "$2" < /dev/null 2>&1 | tee "$M/output" | sed '/^$/d; s/^/#     /'
-}
-on_both() { typed 1 "$1" && typed 2 "$1"; }
-output_has() { grep -qE "$1" "$M/output"; }
+on_both() { on 1 "$1" && on 2 "$1"; }
 unit_is() { [ "$(machine "$1" systemctl is-active "$2")" = "$3" ]; }
 main_pids() { machine 1 systemctl show -P MainPID "$1" && machine 2 systemctl show -P MainPID "$1"; }
 
@@ -36,20 +32,9 @@ step() {
 	exit 1
 }
 
-# Boot two new machines with a blank quorum disk. n1 is also the Ansible controller.
-machines_prepare() {
-	local n
-	for n in 1 2; do machine_off $n; done
-	rm -rf "$M"/n[12]
-	dd if=/dev/zero of="$M_LUN" bs=1M count=4 oflag=direct status=none || return 1
-	for n in 1 2; do
-		power_agent $n secret
-		cp "$debs"/qdisk{,-pcs}_*.deb "$M/n$n/upper/root/" && machine_on $n || return 1
-	done
-	on_both 'printf "127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts; systemctl start ssh' &&
-		machine 1 sh -ec 'cd /root; ssh-keygen -q -t ed25519 -N "" -f /root/.ssh/id_ed25519
-			cp .ssh/id_ed25519.pub .ssh/authorized_keys
-			echo "StrictHostKeyChecking no" > .ssh/config; tar -c .ssh' | machine 2 tar -C /root -x
+# Discard both machines, and erase the quorum disk.
+machines_discard() {
+	machine_off 1 && machine_off 2 && rm -rf "$M"/n[12] && dd if=/dev/zero of="$M_LUN" bs=1M count=4 oflag=direct status=none
 }
 
 # device_is NODE MODEL STATE: the real corosync-qdevice-tool reports this.
@@ -65,8 +50,7 @@ inventory_install() {
 
 # playbook_changes N1 N2: the playbook succeeds, and reports this many changes on the two nodes.
 playbook_changes() {
-	typed 1 'ANSIBLE_PIPELINING=1 ansible-playbook -i /root/inventory.yml /usr/share/qdisk/ansible/qdisk.yml \
-		-e vault_code=7KQ2M-X9D4T-HB6RW-3NFZ8-5GCVA-Y1PJE -e vault_bmc_password=secret' &&
+	on 1 'ANSIBLE_PIPELINING=1 ansible-playbook -i /root/inventory.yml /usr/share/qdisk/ansible/qdisk.yml' &&
 		output_has "^n1 .* changed=$1 " && output_has "^n2 .* changed=$2 "
 }
 playbook_changes_nothing() {
@@ -77,53 +61,61 @@ playbook_changes_nothing() {
 
 # ---- From a qnetd server to a quorum disk, on a cluster that is not enabled at boot ----
 
+# The packages are only copied, so that they can be installed beside a running corosync-qdevice.
+# n1 is also the Ansible controller.
+machines_prepare() {
+	local n
+	for n in 1 2; do
+		install -D -t "$M/n$n/upper/root" "$debs"/qdisk{,-pcs}_*.deb && machine_on $n && pcsd_prepare $n || return 1
+	done
+	ssh_allow 1 2
+}
+
 qnetd_cluster_starts() {
-	on_both 'echo hacluster:secret | chpasswd; pcs cluster destroy; systemctl start pcsd' &&
-		typed 1 'systemctl start corosync-qnetd; pcs host auth n1 n2 -u hacluster -p secret
-			pcs cluster setup alpha n1 n2' && on_both 'systemctl start corosync' &&
-		typed 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected
+	nodes_clear 1 2 && nodes_authenticate 1 2 &&
+		on 1 'systemctl start corosync-qnetd; pcs cluster setup alpha n1 n2' && on_both 'systemctl start corosync' &&
+		on 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected
 }
 
 installation_leaves_qdevice_alone() {
 	local before
 	before=$(main_pids corosync-qdevice)
 	on_both 'dpkg -i /root/*.deb' && [ "$(main_pids corosync-qdevice)" = "$before" ] && device_is 2 Net Connected &&
-		typed 2 'systemctl stop corosync; systemctl start corosync-qdevice' &&
+		on 2 'systemctl stop corosync; systemctl start corosync-qdevice' &&
 		await device_is 2 Net Connected && unit_is 2 qdiskd inactive && await nodes 2
 }
 
-pcs_shows_the_disk() { await device_is 2 qdisk Connected && typed 2 'pcs quorum device status' && output_has '^State: *Connected'; }
+pcs_shows_the_disk() { await device_is 2 qdisk Connected && on 2 'pcs quorum device status' && output_has '^State: *Connected'; }
 
 daemon_follows_corosync() {
-	typed 2 'systemctl stop corosync' && unit_is 2 qdiskd inactive && device_is 2 qdisk Disconnected &&
-		typed 2 'systemctl start corosync' && await by_the_disk
+	on 2 'systemctl stop corosync' && unit_is 2 qdiskd inactive && device_is 2 qdisk Disconnected &&
+		on 2 'systemctl start corosync' && await by_the_disk
 }
 
 # n1 is quorate only because of the disk, so it would lose quorum if pcs stopped qdiskd.
-quorum_losses() { machine 1 journalctl -b -u corosync | grep -c 'non-primary component'; }
 has_heuristic() { machine 1 qdisk-tool status --get heuristics.program | grep -q /bin/true; }
 device_update_keeps_quorum() {
 	local before
-	typed 2 'systemctl stop corosync' && await nodes 1 && await quorate 1 || return 1
-	before=$(quorum_losses; main_pids qdiskd)
-	typed 1 'pcs quorum device update heuristics exec_true=/bin/true' && await has_heuristic &&
-		typed 1 'pcs quorum device update model outage_mode=1 --force' &&
-		[ "$(quorum_losses; main_pids qdiskd)" = "$before" ] &&
-		typed 2 'systemctl start corosync' && await by_the_disk
+	on 2 'systemctl stop corosync' && await nodes 1 && await quorate 1 || return 1
+	before=$(quorum_losses 1; main_pids qdiskd)
+	on 1 'pcs quorum device update heuristics exec_true=/bin/true' && await has_heuristic &&
+		on 1 'pcs quorum device update model outage_mode=1 --force' &&
+		[ "$(quorum_losses 1; main_pids qdiskd)" = "$before" ] &&
+		on 2 'systemctl start corosync' && await by_the_disk
 }
 
 qnetd_returns() {
-	typed 1 'qdisk-tool remove-disk --yes' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
-		typed 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected &&
-		typed 2 'dpkg --remove qdisk-pcs qdisk' && device_is 2 Net Connected &&
-		typed 2 'systemctl restart corosync-qdevice' && await device_is 2 Net Connected
+	on 1 'qdisk-tool remove-disk --yes' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
+		on 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected &&
+		on 2 'dpkg --remove qdisk-pcs qdisk' && device_is 2 Net Connected &&
+		on 2 'systemctl restart corosync-qdevice' && await device_is 2 Net Connected
 }
 
 migration() {
 	step machines_boot_for_the_migration machines_prepare
 	step cluster_uses_qnetd qnetd_cluster_starts
 	step installation_leaves_corosync_qdevice_working installation_leaves_qdevice_alone
-	step qnetd_is_removed typed 1 'pcs quorum device remove'
+	step qnetd_is_removed on 1 'pcs quorum device remove'
 	inventory_install 'Adding the disk with Ansible'
 	step playbook_adds_the_disk playbook_changes 1 0
 	check playbook_adds_the_disk_only_once playbook_changes_nothing
@@ -133,21 +125,21 @@ migration() {
 	step cluster_returns_to_qnetd qnetd_returns
 }
 
-# ---- A new cluster ----
+# ---- The systemd units, on a cluster with Pacemaker ----
 
 disabled_node_stays_out() {
-	typed 2 'pcs cluster enable; pcs cluster stop' && unit_is 2 qdiskd inactive && typed 2 'pcs cluster disable' &&
+	on 2 'pcs cluster enable; pcs cluster stop' && unit_is 2 qdiskd inactive && on 2 'pcs cluster disable' &&
 		machine_reboot 2 && unit_is 2 corosync inactive && unit_is 2 qdiskd inactive &&
-		typed 2 'pcs cluster start' && await by_the_disk && await device_is 2 qdisk Connected
+		on 2 'pcs cluster start' && await by_the_disk && await device_is 2 qdisk Connected
 }
 enabled_node_returns() {
-	typed 2 'pcs cluster enable' && machine_reboot 2 && await by_the_disk &&
+	on 2 'pcs cluster enable' && machine_reboot 2 && await by_the_disk &&
 		await device_is 2 qdisk Connected && unit_is 2 pacemaker active
 }
 
 metrics_are_written() {
 	! machine 1 systemctl start qdisk-metrics.timer 2> /dev/null && ! machine 1 systemctl start qdisk-metrics 2> /dev/null || return 1
-	typed 1 'install -d -o daemon /var/lib/prometheus/node-exporter; systemctl start qdisk-metrics
+	on 1 'install -d -o daemon /var/lib/prometheus/node-exporter; systemctl start qdisk-metrics
 		runuser -u daemon grep ^ha_cluster_qdisk_up /var/lib/prometheus/node-exporter/qdisk.prom' && output_has ' 1$'
 }
 
@@ -164,13 +156,13 @@ unfence_waits() { [[ $(machine 1 journalctl -u qdisk-unfence) == *'Pacemaker wai
 
 # The first start ends only if the unit reaches corosync, and the second only if it can read the CIB.
 unfence_unit_works() {
-	typed 1 'echo COROSYNC_CLUSTER_CONFIG_FILE=/root/cluster.conf > /etc/default/qdiskd; rm -f /run/qdiskd/unfenced' &&
-		unfence_configure 2 fence_scsi && typed 1 'timeout 60 systemctl start qdisk-unfence' &&
-		unfence_configure 1 fence_ipmilan && typed 1 'timeout 60 systemctl start qdisk-unfence' &&
-		unfence_configure 1 fence_scsi && typed 1 'systemctl start --no-block qdisk-unfence' &&
+	on 1 'echo COROSYNC_CLUSTER_CONFIG_FILE=/root/cluster.conf > /etc/default/qdiskd; rm -f /run/qdiskd/unfenced' &&
+		unfence_configure 2 fence_scsi && on 1 'timeout 60 systemctl start qdisk-unfence' &&
+		unfence_configure 1 fence_ipmilan && on 1 'timeout 60 systemctl start qdisk-unfence' &&
+		unfence_configure 1 fence_scsi && on 1 'systemctl start --no-block qdisk-unfence' &&
 		await unfence_waits && unit_is 1 qdisk-unfence activating &&
-		typed 1 'touch /run/qdiskd/unfenced; rm /etc/default/qdiskd' && await unit_is 1 qdisk-unfence inactive &&
-		typed 1 'journalctl -o cat -t qdisk-fence-helper' && ! output_has 'not known'
+		on 1 'touch /run/qdiskd/unfenced; rm /etc/default/qdiskd' && await unit_is 1 qdisk-unfence inactive &&
+		on 1 'journalctl -o cat -t qdisk-fence-helper' && ! output_has 'not known'
 }
 
 # The disk fails by shrinking to nothing. The daemons are paused so that the copy has their last writes.
@@ -189,33 +181,38 @@ two_node_is_gone() { quorate 1 && ! two_node_remedy; }
 # Debian 12's crmsh sets two_node only if two nodes remain, so there the test sets it explicitly.
 two_node_is_reported_and_repaired() {
 	if [ "${RELEASE:-}" = bookworm ]; then
-		typed 1 'crm corosync set quorum.two_node 1; crm corosync reload'
+		on 1 'crm corosync set quorum.two_node 1; crm corosync reload'
 	else
-		typed 1 'touch /etc/csync2.cfg; crm cluster remove -y -c n2' # crmsh fails without that file
+		on 1 'touch /etc/csync2.cfg; crm cluster remove -y -c n2' # crmsh fails without that file
 	fi || return 1
-	await two_node_remedy && typed 1 'qdisk-tool status' &&
-		typed 1 "$(cut -d "'" -f 2,4 --output-delimiter ';' "$M/remedy")" && await two_node_is_gone &&
-		typed 1 'systemctl restart corosync' && await quorate 1
+	await two_node_remedy && on 1 'qdisk-tool status' &&
+		on 1 "$(cut -d "'" -f 2,4 --output-delimiter ';' "$M/remedy")" && await two_node_is_gone &&
+		on 1 'systemctl restart corosync' && await quorate 1
 }
 
-creation() {
-	step machines_boot_for_the_creation machines_prepare
-	step packages_are_installed on_both 'systemctl disable --now pcsd pcsd-ruby corosync-qnetd; dpkg -i /root/*.deb'
-	inventory_install 'Creating a cluster with Ansible'
-	step playbook_creates_a_cluster playbook_changes 1 1
-	check playbook_creates_the_cluster_only_once playbook_changes_nothing
-	check playbook_configures_fencing_and_leaves_no_secrets on_both 'qdisk-tool test-fence; ! ls /run | grep qdisk-ansible'
+# The new cluster gets the disk of the destroyed one, which still has its label.
+cluster_is_destroyed_and_created_again() {
+	on 1 'pcs cluster destroy --all' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
+		cluster_create 1 2 && await by_the_disk
+}
+
+units() {
+	machines_discard || exit 99
+	step packages_are_installed nodes_install 1 2
+	step cluster_is_created cluster_create 1 2
 	check confined_metrics_unit_writes_its_file metrics_are_written
 	check confined_unfence_unit_waits_only_if_needed unfence_unit_works
 	step disabled_node_stays_out_after_a_reboot disabled_node_stays_out
 	step enabled_node_returns_after_a_reboot enabled_node_returns
 	step state_is_connected_only_while_the_disk_works disk_failure_is_reported
+	step cluster_is_destroyed_and_created_again cluster_is_destroyed_and_created_again
+	step crmsh_takes_over crmsh_take_over 1 2
 	step two_node_from_crmsh_is_reported_and_repaired two_node_is_reported_and_repaired
 }
 
 machines_begin "$root.ansible/upper:$root" || exit 99
 power_switch &
 trap 'kill '$!'; machines_end' EXIT
-[ "${1:-}" = creation ] || migration
-[ "${1:-}" = migration ] || creation
+[ "${1:-}" = units ] || migration
+[ "${1:-}" = migration ] || units
 tap_done

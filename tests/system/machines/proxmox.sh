@@ -55,10 +55,7 @@ cluster_is_created() {
 	await pair_is_up
 }
 
-other_ways_are_refused() {
-	refused 'qdisk-tool setup /dev/quorum' 'pvecm create' && refused 'qdisk-tool add-node n3 192.0.2.3' 'pvecm add' &&
-		refused 'qdisk-tool remove-node n2' 'pvecm delnode'
-}
+remove_node_is_refused() { refused 'qdisk-tool remove-node n2' 'pvecm delnode'; }
 
 storage_of_proxmox_is_refused() {
 	on_both mount --mkdir -t nfs nas:/quorum /mnt/pve/nas &&
@@ -172,7 +169,7 @@ disk_is_removed() {
 
 machines_begin "$root.managers/upper:$root" || exit 99
 step cluster_is_created
-step other_ways_are_refused
+step remove_node_is_refused
 step storage_of_proxmox_is_refused
 step missing_fstab_line_on_the_peer_is_refused
 step failed_add_is_rolled_back

@@ -5,9 +5,9 @@
 # applies the suggested remedies. The tasks come from qdisk-admin(7) and
 # qdisk-troubleshooting(7). Needs root. Prints TAP.
 #
-# The machines run systemd and the qdisk packages. The cluster is the one in the README: it is
-# created by "qdisk-tool setup" and has power fencing, Pacemaker and a service. It is never rebuilt,
-# so each task starts from the state that the previous one left.
+# The machines run systemd and the qdisk packages. The cluster is that of cluster.inc, and has power
+# fencing, Pacemaker and a service. It is never rebuilt, so each task starts from the state that the
+# previous one left.
 #
 # Environment:
 #   DAYS="1 2"                     run a "day" of ten random steps per seed (default: random seed)
@@ -26,6 +26,8 @@ rig=${BUILD:-$PWD/build}/tests/rig
 . tests/system/machines/machine.inc
 # shellcheck source=tests/system/machines/power.inc
 . tests/system/machines/power.inc
+# shellcheck source=tests/system/machines/cluster.inc
+. tests/system/machines/cluster.inc
 # shellcheck source=tests/integration/cluster/page.inc
 . tests/integration/cluster/page.inc
 machines_or_skip managers pcs crmsh openssh-server sudo
@@ -38,15 +40,14 @@ eval "$(declare -f machine_off | sed '1s/machine_off/power_off/')"
 machine_off() { power_off "$1" && echo "$("$rig/mono") n$1 dead power" >> "$M/samples"; }
 installed() {	# N
 	local at=$M/n$1/upper unit
-	power_agent "$1" secret
 	mkdir -p "$at/etc/systemd/system/multi-user.target.wants"
-	cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$rig/sampler" "$at/root/"
+	install -D -t "$at/root" "$rig/sampler"
 	printf '[Unit]\nBefore=corosync.service\n[Service]\nExecStart=/root/sampler %s /root/samples\n' "$1" > "$at/etc/systemd/system/sampler.service"
 	ln -s ../sampler.service "$at/etc/systemd/system/multi-user.target.wants/"
 	# corosync spins while it waits for a vote, and the machines share the host's CPUs.
 	printf '[Service]\nRestrictRealtime=yes\n' | install -D -m 644 /dev/stdin "$at/etc/systemd/system/corosync.service.d/test.conf"
-	for unit in pcsd pcsd-ruby logd ssh; do ln -s /dev/null "$at/etc/systemd/system/$unit.service"; done # not needed, and slow to start
-	machine_on "$1" && typed "$1" 'dpkg -i /root/*.deb'
+	for unit in logd ssh; do ln -s /dev/null "$at/etc/systemd/system/$unit.service"; done # not needed, and slow to start
+	nodes_install "$1"
 }
 typed() {	# N COMMAND
 	diag "n$1# $2"
@@ -72,27 +73,12 @@ page_run_command() {
 	# Without a terminal, mkqdisk needs these options for a disk that is not blank.
 	'mkqdisk -c '*) machine "$1" timeout 600 sh -ec "$command -y --overwrite" ;;
 	'qdisk-tool replace-disk '*) machine "$1" timeout 600 sh -ec "$command --label $label. --overwrite --yes" ;;
-	*) echo "${answer:-yes}" | machine "$1" timeout 600 sh -ec "$command" ;;
+	*) echo yes | machine "$1" timeout 600 sh -ec "$command" ;;
 	esac
 }
 shopt -s extglob
 page() { page_follow 1 "qdisk-$1.7" "$2"; }
 has() { machine 1 grep -q "$1" $conf; }
-
-# set_up COMMAND NODE...: run a setup command on n1, and join these nodes with the code it prints.
-set_up() {
-	local setup code n
-	diag "n1# $1"
-	: > "$M/setup"
-	page_run_command 1 "$1" >> "$M/setup" 2>&1 &
-	setup=$!
-	await grep -qE 'this code|^qdisk-tool: ' "$M/setup"
-	code=$(sed -n 's/.*this code.*: *//p' "$M/setup")
-	for n in "${@:2}"; do [ -z "$code" ] || answer=$code typed "$n" "qdisk-tool join $disk" || return 1; done
-	wait "$setup" || { sed 's/^/#     /' "$M/setup"; return 1; }
-}
-first_command() { page_commands qdisk-admin.7 "$1" | sed -n 's/^n1# //p'; }
-switch_of() { echo "--fence 'n$1 fence_ipmilan ip=192.0.2.1$1 username=fence password=secret'"; }
 
 # ---- Conditions that must hold after each step ----
 
@@ -163,7 +149,7 @@ heuristic() {
 		page admin "Adding a heuristic manually"
 	fi
 }
-# setup writes no vote counts, so first set them to the values in effect.
+# add-disk writes no vote counts, so first set them to the values in effect.
 votes() {
 	local count=${#members[@]}
 	edit "s/model: qdisk/&\nvotes: $((count - 1))/; s/^quorum {/&\nexpected_votes: $((2 * count - 1))/" &&
@@ -175,11 +161,9 @@ disk_is_lost_for_good() {
 	typed "$1" "dd if=/dev/zero of=$disk bs=4096 count=1 oflag=direct" &&
 		page troubleshooting "The disk is lost and all nodes are running" && disks_change
 }
-node_more() {
-	corosync_restart_has_aged && set_up "$(first_command "Adding a node") --yes $(switch_of 3)" 3 && members=(1 2 3)
-}
+node_more() { corosync_restart_has_aged && node_add 3 && members=(1 2 3); }
 corosync_restart_has_aged() { sleep 60; } # qdisk-admin(7) requires a minute of uptime
-node_less() { page admin "Removing a node manually" && page admin "Cleaning up after a removed node" && members=(1 2); }
+node_less() { page admin "Removing a node manually" && typed 1 'pcs stonith delete fence-n3' && nodes_clear 3 && members=(1 2); }
 host_is_renamed() { page admin "Changing a host name"; }
 package_is_upgraded_on_all() { on_all 'dpkg -i /root/*.deb' && on_all '! qdisk-tool status --get problems.name | grep -q old-program || systemctl restart qdiskd'; }
 package_is_purged_and_installed() { typed "$1" 'dpkg --purge qdisk qdisk-pcs; dpkg -i /root/*.deb; systemctl enable --now qdiskd'; }
@@ -232,7 +216,7 @@ is_stopped_by_pcs() { typed "$1" 'pcs cluster stop --force' && await service_run
 is_stopped_by_crmsh() { typed "$1" 'crm cluster stop' && await service_runs > "$M/seen" && typed "$1" 'crm cluster start'; }
 is_reinstalled() {
 	dies 2 && mv "$M/n2/upper/root/samples" "$M/samples.$SECONDS" && rm -r "$M/n2" && installed 2 &&
-		set_up "$(first_command "Reinstalling a node with setup")" 2
+		page admin "Reinstalling a node" && nodes_authenticate 2
 }
 # The disconnected node loses even if it is the master, because its link has no carrier.
 cable_is_pulled() {
@@ -282,11 +266,12 @@ steps() {	# TASK:NODE...
 	done
 }
 # Create the cluster. A clone runs on every node, because Pacemaker may skip fencing a node that it
-# has not seen join if no resource runs there.
+# has not seen join if no resource runs there. The token timeout is made explicit and independent of
+# the number of nodes, because the tasks edit it and the nodelist manually.
 first_day() {
 	local n
 	installed 1 && installed 2 && installed 3 &&
-		set_up "qdisk-tool setup $disk --yes --name alpha --node 'n1 192.0.2.1' --node 'n2 192.0.2.2' $(switch_of 1) $(switch_of 2)" 2 &&
+		cluster_create 1 2 && typed 1 'qdisk-tool set token=3000 token_coefficient=0 --yes' &&
 		typed 1 'pcs resource create service ocf:pacemaker:Dummy' && typed 1 'pcs resource create each ocf:pacemaker:Dummy clone' &&
 		mistake 1 power-key line_added 1 && settles
 }
@@ -312,7 +297,7 @@ trap 'kill '$!'; machines_end' EXIT
 [ -n "${DAYS:-}${PAIRS:-}${STEPS:-}" ] || DAYS=$RANDOM
 [ "${PAIRS:-}" != all ] || PAIRS=${tasks[*]}
 diag "DAYS='${DAYS:=}' PAIRS='${PAIRS:=}' STEPS='${STEPS:=}'"
-day cluster_of_the_readme_runs first_day
+day cluster_runs first_day
 # shellcheck disable=SC2046,SC2086	# lists of words
 {
 	for seed in $DAYS; do day "day_$seed" steps $(steps_of "$seed"); done

@@ -19,6 +19,8 @@ archive=$(readlink -e build/dist/qdisk-*.tar.gz) || { echo "Bail out! run 'make 
 . tests/lib/rig/bmc.sh
 # shellcheck source=tests/system/machines/machine.inc
 . tests/system/machines/machine.inc
+# shellcheck source=tests/system/machines/cluster.inc
+. tests/system/machines/cluster.inc
 
 SERVICE_ADDRESS=192.0.2.100
 await_pause=1
@@ -132,18 +134,11 @@ cables_plug() { in_switch nft flush ruleset; }
 
 # ---- The cluster and its service ----
 
-# The simulated BMC cannot negotiate a cipher suite, and setup has no prompt for one. The answers are
-# therefore given as options here; first_cluster.sh types them at the prompts.
+# The simulated BMC cannot negotiate a cipher suite.
+BMC_LOGIN+=' cipher=3'
+
 readme_creates_cluster() {
-	local n setup options=()
-	for n in 1 2; do
-		options+=(--node "n$n 192.0.2.$n")
-		options+=(--fence "n$n fence_ipmilan ip=192.0.2.1$n username=fence password=secret lanplus=1 cipher=3")
-	done
-	machine 1 qdisk-tool setup /dev/quorum --yes --name alpha "${options[@]}" 2>&1 | tee "$M/setup" &
-	setup=$!
-	await grep -qs 'this code' "$M/setup" &&
-		sed -n 's/.*this code.*: *//p' "$M/setup" | machine 2 qdisk-tool join /dev/quorum && wait $setup &&
+	readme 'qdisk-tool add-disk' && pcsd_prepare 1 && pcsd_prepare 2 && cluster_create 1 2 &&
 		machine 1 qdisk-tool test-fence && machine 2 qdisk-tool test-fence
 }
 

@@ -9,10 +9,10 @@ cd "$(dirname "$0")/../../.." || exit 99
 DATA=$(lun_path data)
 SHARED=/srv/shared
 
-setup_creates_cluster_on_iscsi() {
+cluster_is_created_on_iscsi() {
 	targets_start
 	on_nodes 'iscsi_login quorum 1; iscsi_login data 1'
-	cluster_setup "$(lun_path quorum)"
+	cluster_create "$(lun_path quorum)"
 }
 
 is_mounted() { on "$1" "grep ' $SHARED gfs2 ' /proc/mounts"; }
@@ -100,7 +100,7 @@ gfs2_recovers_after_one_fencing_in_partition() {
 	loser_rejoins_after_one_fencing
 }
 
-preparation=(setup_creates_cluster_on_iscsi pacemaker_mounts_gfs2_on_both_nodes)
+preparation=(cluster_is_created_on_iscsi pacemaker_mounts_gfs2_on_both_nodes)
 scenarios=(
 	gfs2_recovers_after_one_fencing_when_master_loses_power
 	gfs2_recovers_after_one_fencing_in_partition

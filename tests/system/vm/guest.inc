@@ -2,7 +2,56 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Functions for the scripts that lab.inc runs inside its virtual machines, with "sh -e".
 
+# ---- Corosync ----
+
+# corosync_configure TOKEN_MS: write the configuration of a pair without a quorum disk.
+corosync_configure() {
+	(umask 077 && seq 200 > /etc/corosync/authkey)
+	cat > /etc/corosync/corosync.conf <<-END
+		totem {
+		    version: 2
+		    cluster_name: alpha
+		    crypto_cipher: aes256
+		    crypto_hash: sha256
+		    token: $1
+		}
+		logging {
+		    to_syslog: yes
+		}
+		nodelist {
+		$(printf '    node {\n        name: n%s\n        nodeid: %s\n        ring0_addr: 192.0.2.%s\n    }\n' 1 1 1 2 2 2)
+		}
+		quorum {
+		    provider: corosync_votequorum
+		    two_node: 1
+		}
+	END
+}
+
 # ---- Pacemaker ----
+
+# attributes_xml ID instance|meta NAME=VALUE...: print a set of attributes for this resource.
+attributes_xml() {
+	set_id=$1-$2 element=$2_attributes
+	shift 2
+	echo "<$element id='$set_id'>"
+	for pair; do echo "<nvpair id='$set_id-${pair%%=*}' name='${pair%%=*}' value='${pair#*=}'/>"; done
+	echo "</$element>"
+}
+
+# fence_device_create NODE AGENT NAME=VALUE...: follow qdisk-setup(7), "Power fencing" for
+# fence_ipmilan, and "Storage fencing" for the other agents.
+fence_device_create() {
+	node=$1 id=fence-$1 agent=$2 unfencing=provides=unfencing
+	shift 2
+	[ "$agent" != fence_ipmilan ] || unfencing=
+	cibadmin --create --scope resources --xml-text "<primitive id='$id' class='stonith' type='$agent'>
+		$(attributes_xml "$id" instance "$@" "pcmk_host_list=$node")
+		$(attributes_xml "$id" meta failure-timeout=5min $unfencing)
+		<operations><op id='$id-monitor' name='monitor' interval='60s'/></operations></primitive>"
+	[ -n "$unfencing" ] || cibadmin --create --scope constraints \
+		--xml-text "<rsc_location id='$id-location' rsc='$id' node='$node' score='-INFINITY'/>"
+}
 
 # resource_create ID CLASS:PROVIDER:TYPE [NAME=VALUE...]: create a resource. Its timeouts are long,
 # because these machines are slow.
@@ -11,9 +60,8 @@ resource_xml() {
 	id=$1 provider=${2#*:}
 	echo "<primitive id='$id' class='${2%%:*}' provider='${provider%:*}' type='${2##*:}'>"
 	shift 2
-	echo "<instance_attributes id='$id-params'>"
-	for pair; do echo "<nvpair id='$id-${pair%%=*}' name='${pair%%=*}' value='${pair#*=}'/>"; done
-	echo "</instance_attributes><operations>"
+	attributes_xml "$id" instance "$@"
+	echo "<operations>"
 	for op in start:0 stop:0 monitor:120; do
 		echo "<op id='$id-${op%:*}' name='${op%:*}' interval='${op#*:}s' timeout='600s'/>"
 	done
@@ -29,8 +77,9 @@ pacemaker_timeouts_lengthen() {
 	crm_attribute --name load-threshold --update 1000%
 }
 
+pacemaker_has_both_nodes() { crm_mon -1 | grep -q 'Online: \[ n1 n2 \]'; }
 pacemaker_is_idle_with_both_nodes() {
-	crm_mon -1 | grep -q 'Online: \[ n1 n2 \]' &&
+	pacemaker_has_both_nodes &&
 		crmadmin --status "$(crmadmin --quiet --dc_lookup)" 2>&1 | grep -q S_IDLE
 }
 

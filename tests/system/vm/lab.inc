@@ -117,23 +117,43 @@ targets_start() { on $SERVER 'iscsi_export quorum /dev/ubdb; iscsi_export data /
 
 # ---- The cluster ----
 
-# ipmi_device NODE: print the node's BMC as the argument of the option --fence.
-ipmi_device() { echo "n$1 fence_ipmilan ip=192.0.2.1$1 username=fence password=secret lanplus=1 cipher=3"; }
+# Create an ordinary pair without a quorum disk. The machines have neither pcs nor crmsh.
+corosync_start() {
+	on_nodes "corosync_configure $TOKEN_MS; systemctl enable --now corosync"
+	await on_nodes 'corosync-quorumtool -s | grep "^Quorate: *Yes"'
+}
 
-# cluster_setup DISK [FENCE_1 FENCE_2]: create the cluster with "qdisk-tool setup" and
-# "qdisk-tool join". The fence devices are the BMCs by default.
-cluster_setup() {
-	on 1 "rm -f /run/setup.*
-		(qdisk-tool setup $1 --yes --token $TOKEN_MS --name alpha --node 'n1 192.0.2.1' --node 'n2 192.0.2.2' \
-			--fence '${2:-$(ipmi_device 1)}' --fence '${3:-$(ipmi_device 2)}' && status=0 || status=1
-		echo \$status > /run/setup.status) > /run/setup.out 2>&1 &
-		until grep -qs 'this code' /run/setup.out || [ -s /run/setup.status ]; do sleep 2; done
-		cat /run/setup.out" | tee "$lab/setup"
-	on 1 '! command -v pacemakerd > /dev/null || pacemaker_timeouts_lengthen' &
-	on 2 "echo '$(sed -n 's/.*this code.*: *//p' "$lab/setup")' | qdisk-tool join $1"
-	on 1 'until [ -s /run/setup.status ]; do sleep 2; done; cat /run/setup.out; grep -qx 0 /run/setup.status'
-	wait $!
+# pacemaker_start [DEVICE_1 DEVICE_2]: start Pacemaker, and create the fence devices of the two nodes.
+# Each is given as "AGENT NAME=VALUE...". They are the BMCs by default.
+pacemaker_start() {
+	local bmc='fence_ipmilan username=fence password=secret lanplus=1 cipher=3'
+	on_nodes 'systemctl enable --now pacemaker'
+	on 1 pacemaker_timeouts_lengthen
+	await on 1 pacemaker_has_both_nodes
+	on 1 "crm_attribute --type rsc_defaults --name resource-stickiness --update 100
+		fence_device_create n1 ${1:-$bmc ip=192.0.2.11}
+		fence_device_create n2 ${2:-$bmc ip=192.0.2.12}"
+}
+
+# cluster_change ARGUMENTS: run "qdisk-tool ARGUMENTS" on node 1, take the steps that it prints, and
+# run it again to confirm the result. The output of the first run is kept in $lab/steps.
+cluster_change() {
+	local conf=/etc/corosync/corosync.conf
+	on 1 "status=0; qdisk-tool $1 --yes || status=\$?; test \$status = 3" | tee "$lab/steps"
+	on 1 "cat $conf" > "$lab/corosync.conf"
+	sed -n '/^@@/,/^$/p' "$lab/steps" | patch --unified "$lab/corosync.conf"
+	on_nodes "echo '$(< "$lab/corosync.conf")' > $conf"
+	on 1 "$(sed -n 's/^ *on one node: //p' "$lab/steps")"
+	on_nodes "$(sed -n 's/^ *on every node: //p' "$lab/steps")"
+	on 1 "qdisk-tool $1 --yes"
 	on_nodes sync
+}
+
+# cluster_create DISK [DEVICE_1 DEVICE_2]: create an ordinary Pacemaker cluster, and add this quorum disk.
+cluster_create() {
+	corosync_start
+	pacemaker_start "${@:2}"
+	cluster_change "add-disk $1"
 }
 
 # status_is NODE FILTER: succeed if the jq filter is true of the node's "qdisk-tool status --json".

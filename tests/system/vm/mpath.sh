@@ -10,18 +10,18 @@ cd "$(dirname "$0")/../../.." || exit 99
 . tests/system/vm/scsi.inc
 DATA=/dev/mapper/mpatha
 
-setup_creates_cluster_with_fence_mpath() {
+cluster_is_created_with_fence_mpath() {
 	targets_start
 	on_nodes 'printf "defaults {\nfind_multipaths yes\nuser_friendly_names yes\nreservation_key 0x%s\n}\n" \
 			"$(uname -n | tr -d n)" > /etc/multipath.conf
 		iscsi_login quorum 1; iscsi_login data 1; iscsi_login data 2
 		systemctl start multipathd
 		until [ "$(dmsetup status mpatha | grep -oE "[0-9]+:[0-9]+ A" | wc -l)" = 2 ]; do sleep 1; done'
-	cluster_setup "$(lun_path quorum)" "n1 fence_mpath devices=$DATA key=1" "n2 fence_mpath devices=$DATA key=2"
+	cluster_create "$(lun_path quorum)" "fence_mpath devices=$DATA key=1" "fence_mpath devices=$DATA key=2"
 	shared_interface_is_found "$(lun_path quorum)"
 	writer_create
 }
 
-preparation=(setup_creates_cluster_with_fence_mpath)
+preparation=(cluster_is_created_with_fence_mpath)
 scenarios=(paused_master_cannot_write_after_takeover)
 lab_main "$@"

@@ -69,11 +69,11 @@ share_is_mounted() {
 		grep \"/mnt/nas .*vers=\${version%,*},\" /proc/mounts"
 }
 
-setup_creates_and_preallocates_file() {
+add_disk_creates_and_preallocates_file() {
 	on 1 "mkqdisk --dry-run -c $FILE -l alpha; test ! -e $FILE"
-	cluster_setup $FILE
-	grep 'option sync' "$lab/setup"
-	refute grep 'Warning: /etc/fstab' "$lab/setup"
+	cluster_create $FILE
+	grep 'option sync' "$lab/steps"
+	refute grep 'Warning: /etc/fstab' "$lab/steps"
 	shared_interface_is_found $FILE
 	on $SERVER "test \$(du -k $SERVER_FILE | cut -f 1) -ge 8192"
 	service_create
@@ -90,7 +90,7 @@ mount_is_refused() {
 }
 
 unsuitable_mounts_are_refused() {
-	refuses 1 'qdisk-tool setup /mnt/other/new' 'no NFS share is mounted'
+	refuses 1 'qdisk-tool replace-disk /mnt/other/new' 'no NFS share is mounted'
 	on 1 'test ! -e /mnt/other/new'
 	mount_is_refused quorum soft 'soft NFS mount'
 	mount_is_refused quorum softerr 'soft NFS mount'
@@ -117,10 +117,10 @@ tools_work_with_file() {
 }
 
 disk_is_removed_added_and_migrated() {
-	on 1 "qdisk-tool remove-disk --yes; rm $FILE" | tee "$lab/remove"
-	refute grep 'cannot be converted' "$lab/remove"
+	cluster_change remove-disk
+	on 1 "rm $FILE"
 	refute on 2 'systemctl is-active qdiskd'
-	on 1 'qdisk-tool add-disk /mnt/nas/beta.qdisk --yes'
+	cluster_change 'add-disk /mnt/nas/beta.qdisk'
 	cluster_recovers
 
 	on 2 "mkqdisk -y -c $FILE -l alpha"
@@ -253,7 +253,7 @@ restored_copy_is_refused_until_relabeled() {
 	await service_node
 }
 
-preparation=(share_is_mounted setup_creates_and_preallocates_file)
+preparation=(share_is_mounted add_disk_creates_and_preallocates_file)
 scenarios=(
 	disk_is_removed_added_and_migrated
 	partition_leaves_one_survivor

@@ -5,8 +5,8 @@
 # The setup is that of qdisk-storage(7), "NVMe over Fabrics". See lab.inc.
 #
 # Debian's User-mode Linux has no NVMe drivers, so these machines are emulated. They have no
-# fence devices, and Pacemaker is stopped after the setup, because neither has a part in these scenarios
-# and both are slow under emulation.
+# fence devices and no Pacemaker, because neither has a part in these scenarios and both are slow
+# under emulation.
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/system/vm/lab.inc
 . tests/system/vm/lab.inc
@@ -52,7 +52,7 @@ path_findings_are() {
 	jq -e --arg names "$2" '[.findings[].name | select(IN("nvme-failover", "path-lost"))] | join(" ") == $names' <<<"$json"
 }
 
-setup_creates_cluster_on_nvme() {
+cluster_is_created_on_nvme() {
 	target_start
 	discovery_configure ''
 	# All machines boot the same image, so each node needs a new identity.
@@ -60,8 +60,8 @@ setup_creates_cluster_on_nvme() {
 		echo nqn.2026-12.test:\$(uname -n) > /etc/nvme/hostnqn
 		modprobe nvme-tcp; nvme connect-all"
 	await on_nodes "test -b $QUORUM"
-	cluster_setup $QUORUM 'n1 none' 'n2 none'
-	on_nodes 'systemctl disable --now pacemaker'
+	corosync_start
+	cluster_change "add-disk $QUORUM"
 }
 
 default_nvme_failover_time_is_a_warning() {
@@ -114,7 +114,7 @@ lost_nvme_path_is_reported_and_costs_no_vote() {
 }
 
 preparation=(
-	setup_creates_cluster_on_nvme
+	cluster_is_created_on_nvme
 	default_nvme_failover_time_is_a_warning
 	short_keep_alive_timeout_ends_failover_warning
 )

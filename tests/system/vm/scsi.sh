@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317,SC2016	# called by name; expanded by the shell of a machine
 # scsi.sh [SCENARIO...]: tests a Pacemaker cluster whose only fencing is the real fence_scsi, as
-# "qdisk-tool setup" configures it. No write of a failed node may reach the data disk after the
+# qdisk-setup(7) configures it. No write of a failed node may reach the data disk after the
 # other node has started the service. See lab.inc and scsi.inc.
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/system/vm/lab.inc
@@ -12,7 +12,7 @@ cd "$(dirname "$0")/../../.." || exit 99
 DATA=$(lun_path data)
 
 # The nodes log in as in qdisk-storage(7), "Using a NAS".
-setup_creates_cluster_with_fence_scsi() {
+cluster_is_created_with_fence_scsi() {
 	targets_start
 	on_nodes 'initiator_name_set
 		iscsiadm -m discovery -t sendtargets -p 10.77.1.9
@@ -21,7 +21,7 @@ setup_creates_cluster_with_fence_scsi() {
 			iscsiadm -m node -T $target --login
 		done'
 	await on_nodes "test -b $(lun_path quorum); test -b $DATA; mkqdisk --candidates"
-	cluster_setup "$(lun_path quorum)" "n1 fence_scsi devices=$DATA" "n2 fence_scsi devices=$DATA"
+	cluster_create "$(lun_path quorum)" "fence_scsi devices=$DATA aptpl=1" "fence_scsi devices=$DATA aptpl=1"
 	writer_create
 }
 
@@ -59,7 +59,7 @@ loser_of_partition_cannot_write_after_takeover() {
 	loser_rejoins
 }
 
-# The keys persist because setup has configured aptpl=1.
+# The keys persist because the fence devices have aptpl=1.
 paused_master_cannot_write_after_target_restart() {
 	local before
 	before="$(resets 1) $(resets 2)"
@@ -91,7 +91,7 @@ lost_keys_are_reported_and_remedy_restores_them() {
 	await cluster_is_healthy
 }
 
-preparation=(setup_creates_cluster_with_fence_scsi)
+preparation=(cluster_is_created_with_fence_scsi)
 scenarios=(
 	lost_keys_are_reported_and_remedy_restores_them
 	paused_master_cannot_write_after_target_restart
