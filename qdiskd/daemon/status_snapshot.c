@@ -345,6 +345,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->score = state->ranking.score;
 	s->score_max = state->ranking.score_max;
 	s->score_required = state->ranking.score_required;
+	s->score_stable_ms = state->params.score_stable_ms;
 	for (uint32_t i = 0; i < s->heuristic_count; i++) {
 		const struct qd_heuristic_state *h = &d->score.heuristic[i];
 

@@ -424,7 +424,33 @@ static bool devices_read(const struct clusterconf_element *top, struct cib *cib)
 	return true;
 }
 
-/* ---- The document ---- */
+/* ---- The health agent ---- */
+
+static bool has_health_agent(const struct clusterconf_element *top)
+{
+	for_each_child (clone, clusterconf_child(top, "resources"), "clone") {
+		for_each_below (e, clone, "primitive") {
+			if (clusterconf_is(e, "provider", "qdisk") &&
+			    clusterconf_is(e, "type", "health") &&
+			    !is_stopped(top, &(struct primitive){ .own = e }))
+				return true;
+		}
+	}
+	return false;
+}
+
+static bool has_health_rule(const struct clusterconf_element *constraints)
+{
+	bool missing = false, red = false;
+
+	for_each_below (e, constraints, "expression") {
+		if (!clusterconf_is(e, "attribute", "qdisk-health"))
+			continue;
+		missing |= clusterconf_is(e, "operation", "not_defined");
+		red |= clusterconf_is(e, "value", "red");
+	}
+	return missing && red;
+}
 
 /* ---- The addresses of the services ---- */
 
@@ -469,6 +495,8 @@ static int document_read(const char *file, const struct clusterconf_element *roo
 		return root ? 0 : -EINVAL;
 	properties_read(top, ret);
 	addresses_read(top, ret);
+	ret->has_health_agent = has_health_agent(top);
+	ret->has_health_rule = has_health_rule(clusterconf_child(top, "constraints"));
 	if (levels_read(clusterconf_child(top, "fencing-topology"), ret)) {
 		nodes_read(top, ret);
 		if (devices_read(top, ret))

@@ -83,8 +83,10 @@ struct cib {
 	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add-disk' moves the first property
 	 * to the second, which Pacemaker ignores. */
 	bool compares_priorities;
-	uint32_t timeout_ms; /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */
-	uint32_t digest;     /* changes when a device, its location or a level is changed */
+	bool has_health_agent; /* a clone runs ocf:qdisk:health, and is not disabled */
+	bool has_health_rule; /* a location constraint tests for a missing and a red qdisk-health */
+	uint32_t timeout_ms;  /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */
+	uint32_t digest;      /* changes when a device, its location or a level is changed */
 	uint32_t node_count, device_count, level_count;
 	struct cib_node node[QD_NODE_MAX];
 	struct cib_device device[CIB_DEVICES_MAX];

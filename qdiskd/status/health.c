@@ -86,10 +86,29 @@ static qd_mask diskless_heir(const struct status_snapshot *s)
 	return s->corosync.disk_failed & s->corosync.members;
 }
 
-/* Return the members whose qdiskd could cast the vote after the next failure. */
-static qd_mask voters(const struct status_snapshot *s)
+/* Return the members that write heartbeats with an insufficient score. A daemon that is initializing
+ * may not have run its heuristics yet. */
+static qd_mask unfit(const struct status_snapshot *s)
 {
-	return running(s) | diskless_heir(s);
+	qd_mask nodes = 0;
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
+		const struct status_node *n = &s->node[i];
+
+		if ((n->up || n->waiting) && !n->evicted && n->state != QD_STATE_INIT &&
+		    n->score_max && n->score < s->score_required)
+			nodes |= qd_bit(n->id);
+	}
+	return nodes & s->corosync.members & ~s->corosync.disk_failed;
+}
+
+/* Return the nodes of `side` whose qdiskd could cast the vote once the other members are gone. A node
+ * that waits because of its score resumes if no fit node remains. */
+static qd_mask voters(const struct status_snapshot *s, qd_mask side)
+{
+	const qd_mask fit = side & running(s) & ~unfit(s);
+
+	return side & (running(s) | diskless_heir(s) | (fit || s->outage.active ? 0 : unfit(s)));
 }
 
 /*
@@ -99,7 +118,7 @@ static qd_mask voters(const struct status_snapshot *s)
 static struct outcome partition_outcome(const struct status_snapshot *s, qd_mask side, bool disk)
 {
 	uint32_t votes = votes_of(s, side);
-	qd_mask helped = disk && !s->corosync.device_disabled ? side & voters(s) : 0;
+	qd_mask helped = disk && !s->corosync.device_disabled ? voters(s, side) : 0;
 	struct outcome o = { .possible = true };
 
 	/* Without the disk, the vote requires a majority of the nodes, or one node of a pair. */
@@ -144,9 +163,10 @@ static struct outcome takeover_outcome(const struct status_snapshot *s, qd_mask 
 static void services_check(const struct status_snapshot *s, qd_mask lost, struct outcome *o)
 {
 	if (o->quorate)
-		o->obstacle = service_obstacle(s, (struct aftermath){ .survivors = o->quorate,
-								      .lost = lost,
-								      .daemons = voters(s) });
+		o->obstacle =
+			service_obstacle(s, (struct aftermath){ .survivors = o->quorate,
+								.lost = lost,
+								.daemons = voters(s, o->quorate) });
 }
 
 /* Return the nodes that are known to run services. */
@@ -1071,6 +1091,23 @@ static void find_heuristics(struct problem_search *f)
 	}
 }
 
+static void find_unfit_host(struct problem_search *f)
+{
+	const struct status_snapshot *s = f->s;
+	const qd_mask nodes = serving(s) & unfit(s);
+	char names[PROBLEM_LEN] = "";
+
+	if (!nodes || disk_unavailable(s, f->now_ms))
+		return;
+	add_nodes(names, sizeof(names), s, nodes);
+	add_problem(
+		f, WARNING,
+		service_hosts(s, running(s) & ~unfit(s))
+			? "if they do not move to a fit node, configure ocf_qdisk_health(7) for them"
+			: "repair what the heuristics test; no fit node can take over",
+		"services are running on %s, whose heuristic score is insufficient", names);
+}
+
 static void find_restart(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -1258,6 +1295,7 @@ const struct problem_type problem_types[] = {
 	{ "next-failure", .find = find_risk },
 	{ "no-recovery", .find = find_no_recovery },
 	{ "vote", .find = find_vote },
+	{ "unfit-node", .find = find_unfit_host },
 	{ "heuristic", .find = find_heuristics },
 	{ "restart", .find = find_restart },
 	{ "config-rejected", .find = find_rejection },

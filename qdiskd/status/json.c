@@ -127,7 +127,8 @@ static void put_self(struct out *o, const struct status_snapshot *s)
 	put_text(o, "label", s->label, TEXT_MAX_BYTES);
 	put_text(o, "state", state_name(s->state), SHORT_MAX_BYTES);
 	put_numbers(o, { "score", s->score }, { "score_max", s->score_max },
-		    { "score_required", s->score_required });
+		    { "score_required", s->score_required },
+		    { "score_stable_ms", s->score_stable_ms });
 	put_text(o, "daemon_version", QD_VERSION, SHORT_MAX_BYTES);
 	put_number(o, "master", s->master);
 	put_mask(o, "visible", s->visible);

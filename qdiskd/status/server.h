@@ -152,7 +152,8 @@ struct status_snapshot {
 	char label[QD_LABEL_LEN];
 	enum qd_node_state state;
 	uint32_t score, score_max, score_required;
-	uint32_t master; /* node ID; 0 if there is no master */
+	uint32_t score_stable_ms; /* see struct qd_params */
+	uint32_t master;	  /* node ID; 0 if there is no master */
 	qd_mask visible, initializing, quorate_set;
 	struct qd_timings timings;
 	uint64_t path_timeout_ms; /* UINT64_MAX means never */

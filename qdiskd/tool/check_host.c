@@ -267,6 +267,24 @@ static void outage_fencing_check(const struct cib *cib, const struct check_input
 	fence_session_free(s);
 }
 
+/* Pacemaker learns the result of the heuristics only through the health agent and a rule. */
+static void health_check(const struct cib *cib, struct check_report *report)
+{
+	if (!cib->has_health_agent)
+		check_add_finding(
+			report, QD_SEV_WARNING, "health-agent",
+			"pcs resource create qdisk-health ocf:qdisk:health op monitor interval=2s clone --wait",
+			"Pacemaker has no enabled clone of ocf:qdisk:health, so %s; see ocf_qdisk_health(7)",
+			cib->has_health_rule
+				? "the rules for qdisk-health can keep services from starting"
+				: "it does not know on which nodes the heuristics fail");
+	if (!cib->has_health_rule)
+		check_add_finding(
+			report, QD_SEV_WARNING, "health-agent",
+			"once 'crm_mon -1A' shows qdisk-health: pcs constraint location SERVICE rule score=-INFINITY not_defined qdisk-health or qdisk-health eq red",
+			"no service has the location rule of ocf_qdisk_health(7), so Pacemaker may start services on a node whose heuristics fail");
+}
+
 const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report)
 {
 	static struct cib cib; /* large */
@@ -291,6 +309,8 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);
 	if (inputs->params->outage_mode && !inputs->stonith_off && !inputs->fence_none)
 		outage_fencing_check(&cib, inputs, report);
+	if (inputs->config->heuristic_count || cib.has_health_rule)
+		health_check(&cib, report);
 	return &cib;
 }
 

@@ -55,11 +55,13 @@ echo "${bold}Failover with a quorum disk: two nodes, Pacemaker, a web server${pl
 say "" "Two nodes run corosync, Pacemaker and qdiskd in namespaces on this machine. The service" \
 	"prefers pcmk-1, and consists of an ext4 file system on a shared LUN, an IP address and a web" \
 	"server. A client requests the page 20 times a second. The quorum disk has the third vote," \
-	"and a heuristic pings the gateway. The timeouts are the defaults, except that a node" \
+	"and a heuristic pings the gateway. The agent ocf:qdisk:health keeps the service off a node" \
+	"on which that fails. The timeouts are the defaults, except that a node" \
 	"without the quorum disk is fenced after 10 seconds instead of 150 (path_timeout)."
 
 title "Both nodes start"
 failover_boot token= default_times=1 quorumd='path_timeout="10"'
+health_configure
 client_start
 cluster_restore
 crm_mon_of 1 | sed -n '/^Node List/,$p' | grep . | excerpt

@@ -15,6 +15,7 @@
 WEB_ADDRESS=$RIG_NET.100
 GATEWAY=$RIG_NET.254
 CLIENT=$RIG_NET.253
+HEALTH=/usr/lib/ocf/resource.d/qdisk/health
 
 # node_install NODE FILE... DIRECTORY: install the files as `make install` would, in this node only.
 node_install() {
@@ -45,8 +46,9 @@ failover_boot() {
 	in_switch ip addr add "$GATEWAY/24" dev br0
 	for n in 1 2; do
 		node_install "$n" "$RIG_DIR"/../../../heuristics/qdisk-* /usr/share/qdisk/heuristics
-		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf}} /usr/sbin
+		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf,tool}} /usr/sbin
 		node_exec "$n" install -D -m 755 "$RIG_DIR/ocf_web" /usr/lib/ocf/resource.d/rig/web
+		node_exec "$n" install -D -m 755 "$RIG_DIR/../../../heuristics/ocf-health" $HEALTH
 	done
 	failover_resources | pacemaker_configure
 }
@@ -61,6 +63,23 @@ failover_resources() {
 	} | group web
 	prefers web 1
 }
+
+# Print the configuration of ocf_qdisk_health(7) for the group.
+health_resources() {
+	primitive qdisk-health ocf:qdisk:health monitor=2 | clone qdisk-health-clone
+	echo "<rsc_location id='web-health' rsc='web'><rule id='unfit' score='-INFINITY' boolean-op='or'>" \
+		"<expression id='no-color' attribute='qdisk-health' operation='not_defined'/>" \
+		"<expression id='red' attribute='qdisk-health' operation='eq' value='red'/></rule></rsc_location>"
+}
+
+# Configure Pacemaker with the group and the health agent. Pacemaker must not be running.
+health_configure() { { failover_resources; health_resources; } | pacemaker_configure; }
+
+# attribute_is NODE NAME VALUE: succeed if the node's attribute has this value; '' means none.
+attribute_is() {
+	[ "$(node_exec "$1" attrd_updater -n "$2" -N "$(node_name "$1")" -Q 2> /dev/null | sed -n 's/.* value="\(.*\)"$/\1/p')" = "$3" ]
+}
+color_is() { attribute_is "$1" qdisk-health "$2"; }
 
 # cluster_restore: bring both nodes back and wait until pcmk-1 serves the page again. This overrides
 # the function in cluster.sh, so it also runs after a failed scenario.

@@ -277,9 +277,9 @@ pacemaker() {
 	conf "$dev" && label_lun
 	echo '<cib><configuration><crm_config><cluster_property_set id="o"><nvpair id="a" name="stonith-enabled" value="False"/>
 		<nvpair name="no-quorum-policy" id="b" value="ignore"/></cluster_property_set></crm_config></configuration></cib>' > "$tmp/cib"
-	finds 1 no-watchdog quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
+	finds 1 health-agent no-watchdog quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
 	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib" # the name in Pacemaker 3
-	finds 1 no-watchdog quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 no-stonith no-watchdog &&
+	finds 1 health-agent no-watchdog quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 health-agent no-stonith no-watchdog &&
 		echo '<cib>' > "$tmp/cib" && finds 0 cib no-watchdog
 	local rc=$?
 	rm "$tmp/cib"
@@ -446,13 +446,13 @@ delays() {
 	local delay device=(fence_power)
 	conf "$dev" && label_lun || return 1
 	for delay in pcmk_delay_max=30s 'pcmk_delay_base=n1:0;n2:5' delay=5; do
-		cib_with "${device[@]}" "$delay" && finds 0 fence-delay no-watchdog quorum-policy || return 1
+		cib_with "${device[@]}" "$delay" && finds 0 fence-delay health-agent no-watchdog quorum-policy || return 1
 	done
-	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 no-watchdog quorum-policy || return 1
+	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 health-agent no-watchdog quorum-policy || return 1
 	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="priority-fencing-delay" value="60"/></cluster_property_set></crm_config>&|' "$tmp/cib"
-	finds 0 fence-delay no-watchdog quorum-policy || return 1
+	finds 0 fence-delay health-agent no-watchdog quorum-policy || return 1
 	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
-	finds 0 no-watchdog quorum-policy || return 1
+	finds 0 health-agent no-watchdog quorum-policy || return 1
 	cib_with "${device[@]}" pcmk_delay_base=5
 	conf "$dev" 'outage_mode="1"' && checked 0 -c "$tmp/conf" && grep -q 'both nodes may be fenced' "$tmp/out" &&
 		conf "$dev" && checked 0 -c "$tmp/conf" && ! grep -q 'both nodes may be fenced' "$tmp/out"
@@ -460,7 +460,7 @@ delays() {
 delay_is_needed() {
 	cib_with fence_good pcmk_delay_max=30s
 	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="no-quorum-policy" value="ignore"/></cluster_property_set></crm_config>&|' "$tmp/cib"
-	finds 1 no-watchdog quorum-ignored
+	finds 1 health-agent no-watchdog quorum-ignored
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc
@@ -521,7 +521,7 @@ check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
-check check_reports_circular_fencing_delegation circle 1 fence-circle no-watchdog
+check check_reports_circular_fencing_delegation circle 1 fence-circle health-agent no-watchdog
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
 check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests the result of qdisk-owner for various replies from Pacemaker and qdiskd, and when they do
-# not respond. Both are faked, but qdisk-tool is real; tests/integration/cluster/pacemaker/health.sh fakes nothing.
+# not respond. Both are faked, but qdisk-tool is real; tests/integration/cluster/pacemaker/owner.sh fakes nothing.
 # shellcheck disable=SC2086	# commands are kept as lists of words
 # shellcheck source=tests/integration/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"

@@ -55,15 +55,7 @@ cluster_boots() {
 
 # Configure the services, with the health resource agent set up as its manual page describes.
 services_configure() {
-	local n
-	for n in 1 2; do
-		node_exec "$n" install -D -m 755 "$RIG_DIR/../../../heuristics/ocf-health" /usr/lib/ocf/resource.d/qdisk/health
-		node_exec "$n" install -m 755 "$RIG_BUILD/qdisk-tool" /usr/sbin/qdisk-tool
-	done
-	{
-		failover_resources
-		primitive health ocf:qdisk:health monitor=2 | clone health-all allow-unhealthy-nodes=true
-	} | pacemaker_configure node-health-strategy=migrate-on-red
+	health_configure
 	client_start
 }
 

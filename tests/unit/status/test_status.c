@@ -34,7 +34,8 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 	static const char expected[] =
 		"{\"version\":1,\"cluster\":\"rig\",\"node_id\":1,\"node_name\":\"n1\","
 		"\"device\":\"/dev/qlun\",\"label\":\"rig\",\"state\":\"master\",\"score\":1,"
-		"\"score_max\":2,\"score_required\":1,\"daemon_version\":\"" QD_VERSION
+		"\"score_max\":2,\"score_required\":1,\"score_stable_ms\":0,"
+		"\"daemon_version\":\"" QD_VERSION
 		"\",\"master\":1,"
 		"\"visible\":[1,3],\"initializing\":[2],\"quorate_set\":[1,3],"
 		"\"timings\":{\"interval_ms\":200,\"tko\":8,\"tko_up\":2,\"upgrade_wait\":2,"

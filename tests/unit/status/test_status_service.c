@@ -112,6 +112,40 @@ TEST(healthy_pair_survives_and_either_node_may_win_a_partition, pair)
 	has(reply, "\"problems\": []");
 }
 
+/* Let a peer step down because of its score. */
+static void waits_unfit(uint32_t id)
+{
+	struct status_node *n = &snapshot.node[id - 1];
+
+	n->state = QD_STATE_NONE;
+	n->score = 0;
+	n->up = false;
+	n->waiting = n->stepped_down = true;
+}
+
+TEST(waiting_node_is_predicted_to_take_over_from_the_last_fit_node, pair)
+{
+	waits_unfit(2);
+	expect(SURVIVES, ALL);
+	snapshot.node[1].waiting = false; /* its heartbeats have ended */
+	expect(FAILS, "node disk network ");
+}
+
+TEST(services_on_an_unfit_node_are_reported, pair)
+{
+	waits_unfit(2);
+	cluster->nodes.serving = N1;
+	expect(SURVIVES, ALL);
+	lacks(reply, "unfit-node");
+	cluster->nodes.serving = N2;
+	expect(SURVIVES, ALL);
+	has(reply, "services are running on n2, whose heuristic score is insufficient");
+	has(reply, "ocf_qdisk_health");
+	snapshot.node[0].score = 0;
+	expect(SURVIVES, ALL);
+	has(reply, "no fit node can take over");
+}
+
 /* Make a cluster of Proxmox VE with these guests on n1 and n2, and write its status. */
 static void proxmox(uint32_t count, enum qd_guests on_n1, enum qd_guests on_n2)
 {
