@@ -84,7 +84,7 @@ invalid() { echo 'on' | agent 1 "fence-power n2" "is not valid" action=status pl
 	echo - | agent 1 "fence-power n2" "no valid reply" action=status plug=n2 &&
 	printf 'done\nrefused no\n' | agent 1 "fence n2 5,fence n2 5" "n2: no" plug=n2; }
 check fence_qdisk_does_not_believe_an_invalid_reply invalid
-validates() { echo x | agent 0 "" "" action=validate-all && echo x | agent 1 "" "method must be" action=validate-all method=x &&
+validates() { echo x | agent 0 "" "" action=validate-all && echo x | agent 1 "" "timeout must be" action=validate-all timeout=x &&
 	{ head -c 70000 /dev/zero | "$AGENT" 2> "$tmp/output"; [ $? = 1 ]; } && grep -q "too many parameters" "$tmp/output"; }
 check fence_qdisk_validates_without_asking_the_daemon validates
 verbose() { echo 'done x' | agent 0 "fence n2 5" "fence_qdisk: fence n2 5: done x" plug=n2 verbose=1 '#plug=n3' &&

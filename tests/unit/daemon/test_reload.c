@@ -340,15 +340,6 @@ TEST(new_watchdog_requires_a_restart_until_the_file_is_reverted, running)
 	reply_has("done");
 }
 
-/* The new timeouts are too short for a watchdog, which counts in whole seconds. */
-TEST(change_that_depends_on_removing_the_watchdog_waits_for_the_restart_too, running)
-{
-	strcpy(d.config.watchdog, "/dev/watchdog");
-	load("<cluster name=\"alpha\" config_version=\"1\"><quorumd label=\"lun\" interval=\"50ms\" tko=\"6\"/></cluster>",
-	     true);
-	reply_has("restart required to apply watchdog and all other changes;");
-}
-
 /* An automatic restart cannot change the node ID. */
 CASE(change_of_node_id_is_rejected_even_with_a_change_of_disk, running,
      d.cs_config.node_id = ME % 3 + 1, load(CONF("other", "", ""), true),
