@@ -91,23 +91,28 @@ TEST(address_that_no_interface_has_lacks_carrier)
 /* Shell functions that describe interfaces as sysfs does. Each takes a name and a state. "stack"
  * also takes the interfaces below, and "veth" its own index and that of its other end. */
 #define SYSFS_FUNCTIONS                                                      \
-	"link() { mkdir $1; echo $2 > $1/operstate; };"                      \
+	"link() { mkdir $1; echo 1 > $1/carrier; echo $2 > $1/operstate; };" \
 	"nic() { link $1 $2; mkdir $1/device; };"                            \
 	"tap() { link $1 $2; : > $1/tun_flags; };"                           \
 	"veth() { link $1 $2; echo $3 > $1/ifindex; echo $4 > $1/iflink; };" \
 	"stack() { link $1 $2; n=$1; shift 2; for i; do ln -s ../$i $n/lower_$i; done; };"
 
-/* Return whether the interface "top" has carrier on a host that these commands describe. */
+/* Return whether the interface "top" has carrier on a host that these commands describe. qdisk-link must
+ * agree. */
 static bool top_has_carrier(const char *commands)
 {
-	char directory[] = "/tmp/qdisk-sysfs-XXXXXX", script[1024];
+	char directory[] = "/tmp/qdisk-sysfs-XXXXXX", net[64], script[1024];
 	bool carrier;
 
 	assert_non_null(mkdtemp(directory));
-	(void)snprintf(script, sizeof(script), "set -e; cd %s; " SYSFS_FUNCTIONS "%s", directory,
-		       commands);
+	(void)snprintf(net, sizeof(net), "%s/class/net", directory);
+	(void)snprintf(script, sizeof(script), "set -e; mkdir -p %s; cd %s; " SYSFS_FUNCTIONS "%s",
+		       net, net, commands);
 	is(system(script), 0);
-	carrier = network_interface_has_carrier(directory, "top");
+	carrier = network_interface_has_carrier(net, "top");
+	(void)snprintf(script, sizeof(script),
+		       "'%s/../heuristics/qdisk-link' -S %s top 2> /dev/null", TESTS, directory);
+	is(system(script) == 0, carrier);
 	(void)snprintf(script, sizeof(script), "rm -r %s", directory);
 	is(system(script), 0);
 	return carrier;
@@ -141,5 +146,5 @@ TEST(veth_to_the_outside_is_the_physical_port_of_a_container)
 TEST(interface_without_physical_ports_keeps_its_own_carrier)
 {
 	assert_true(top_has_carrier("tap vpn unknown; stack top up vpn"));
-	assert_true(top_has_carrier("true"));
+	assert_true(network_interface_has_carrier("/nonexistent", "top"));
 }
