@@ -45,6 +45,8 @@ static bool device_free_to_write(const struct mk_options *o, const struct discov
 	char usage[MK_USE_MAX];
 	int heartbeats;
 
+	if (mk_file_is_new(p))
+		return true;
 	if (p->inode == 0 && mk_use_local(o, p, usage) &&
 	    use_forbids(o, usage, "If it is, stop using it first"))
 		return false;
@@ -81,17 +83,15 @@ static bool label_is_valid(const struct mk_options *o)
 	return true;
 }
 
-/* Return true if the device can be read and is not in use. Otherwise print the reason. */
-static bool device_is_available(const struct mk_options *o, const struct discover_probe *p)
+/* Return true if the device can be read, or the file created. Otherwise print the reason. */
+static bool device_is_accessible(const struct mk_options *o, const struct discover_probe *p)
 {
 	char reason[DISCOVER_REASON_MAX];
 
 	if (p->mount.verdict == NFS_USABLE && !mk_file_is_writable(o, p))
 		return false;
-	if (mk_file_is_new(p))
+	if (p->error == 0 || mk_file_is_new(p))
 		return true;
-	if (p->error == 0)
-		return device_free_to_write(o, p);
 	discover_probe_text(o->device, p, reason, sizeof(reason));
 	mk_warn("%s", reason);
 	return false;
@@ -123,7 +123,7 @@ static int confirm_and_write(const struct mk_options *o, const struct discover_p
 	case ANSWER_YES:
 		break;
 	}
-	if (!device_is_available(o, probe))
+	if (!device_free_to_write(o, probe))
 		return MK_EXIT_REFUSED;
 
 	if (!destruction_is_confirmed(o, content))
@@ -135,7 +135,7 @@ static int confirm_and_write(const struct mk_options *o, const struct discover_p
 
 int mk_label(const struct mk_options *o)
 {
-	enum mk_content content = MK_CONTENT_DATA;
+	enum mk_content content;
 	struct discover_probe probe;
 	int error;
 
@@ -146,18 +146,15 @@ int mk_label(const struct mk_options *o)
 	error = discover_probe(o->device, &probe);
 	if (error < 0)
 		return mk_warn("%s cannot be examined: %s", o->device, device_error(-error));
-	if (!device_is_suitable(o, &probe))
+	if (!device_is_suitable(o, &probe) || !device_is_accessible(o, &probe))
 		return MK_EXIT_REFUSED;
 	if (probe.mount.verdict == NFS_USABLE)
 		mk_warn("the server must export %s with the option sync; a client cannot verify that",
 			probe.mount.source);
 	if (probe.mount.verdict == NFS_USABLE && probe.mount.exposed)
 		mk_warn("%s " CHECK_EXPOSED_PROBLEM "; " CHECK_EXPOSED_REMEDY, o->device);
-	if (mk_file_is_new(&probe))
-		content = MK_CONTENT_NONE;
-	else if (probe.error == 0)
-		content = mk_content_check(o, &probe);
+	content = mk_file_is_new(&probe) ? MK_CONTENT_NONE : mk_content_check(o, &probe);
 	if (o->dry_run)
-		return device_is_available(o, &probe) ? (int)content : MK_EXIT_REFUSED;
+		return device_free_to_write(o, &probe) ? (int)content : MK_EXIT_REFUSED;
 	return confirm_and_write(o, &probe, content);
 }

@@ -119,7 +119,10 @@ int mk_list(const struct mk_options *o)
 		discover_explain(error, o->find, list, reason, sizeof(reason));
 		mk_warn("%s", reason);
 	}
-	if (!o->find && list->count == 0)
+	if (list->denied > 0)
+		mk_warn("%u block device(s) could not be searched: permission denied; run as root",
+			list->denied);
+	else if (!o->find && list->count == 0)
 		mk_warn("no quorum disk found");
 	if (list->more > 0)
 		mk_warn("the list is too long; %u more devices are not shown", list->more);

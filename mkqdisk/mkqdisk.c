@@ -66,7 +66,6 @@ static bool options_parse(int argc, char **argv, struct mk_options *ret)
 	bool valid = true;
 	int letter;
 
-	optind = 0; /* reinitialize getopt() */
 	while ((letter = getopt(argc, argv, "Ldf:c:l:hy-:")) != -1) {
 		o.list |= letter == 'L';
 		o.debug += letter == 'd';
@@ -107,14 +106,8 @@ static int run(int argc, char **argv)
 {
 	static const char usage[] = "usage: mkqdisk -L | -f <label> | -c <device> -l <label>";
 	struct mk_options o;
-	bool valid;
+	const bool valid = options_parse(argc, argv, &o);
 
-	/*
-	 * Parse twice, because CMAN's mkqdisk does so and therefore reports an invalid option
-	 * twice.
-	 */
-	(void)options_parse(argc, argv, &o);
-	valid = options_parse(argc, argv, &o);
 	if (valid && (o.help || o.long_help)) {
 		printf("%s [-d]\n%s", usage, o.long_help ? options_help : "");
 		return 0;

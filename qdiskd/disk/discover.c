@@ -344,6 +344,8 @@ static void result_classify(void *arg, const char *path, const struct discover_p
 		skip(list, "%s did not respond within %u ms", path, (unsigned)DISCOVER_DEADLINE_MS);
 	} else if (path_failed(p->error)) {
 		skip(list, "%s cannot be read: %s", path, device_error(-p->error));
+	} else if (p->error == -EACCES) {
+		list->denied++;
 	} else if (p->error == -ENOENT) {
 		if (list->nodeless++ == 0)
 			memcpy(list->nodeless_path, path, sizeof(list->nodeless_path));

@@ -65,6 +65,7 @@ struct discover_list {
 	unsigned count, skip_count; /* number of valid entries in `disk` and `skip` */
 	unsigned others;   /* entries after `count` that disk_identity_choose() has ruled out */
 	unsigned more;	   /* candidates, disks and skipped devices that did not fit */
+	unsigned denied;   /* devices that the user has no permission to read */
 	unsigned nodeless; /* devices that the kernel lists but that have no node in /dev */
 	char nodeless_path[DISCOVER_PATH_MAX]; /* expected path of the first of those */
 	struct discover_disk disk[DISCOVER_DISKS_MAX];

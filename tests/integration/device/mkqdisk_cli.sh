@@ -61,10 +61,10 @@ check mkqdisk_without_arguments_prints_usage_and_exits_1 noargs
 badopt() {
 	run "$MKQDISK" -z && want_rc 1 && want_stdout "$head$usage
 " || return 1
-	printf "%s: invalid option -- 'z'\n%s: invalid option -- 'z'\n" "$MKQDISK" "$MKQDISK" |
+	printf "%s: invalid option -- 'z'\n" "$MKQDISK" |
 		cmp -s - "$tmp/stderr" || because "stderr: $(cat "$tmp/stderr")"
 }
-check mkqdisk_reports_invalid_option_twice_and_exits_1 badopt
+check mkqdisk_reports_invalid_option_once_and_exits_1 badopt
 
 wrong_letter_beside_work() {
 	loop 1M 512
@@ -128,10 +128,11 @@ check relabelling_warns_and_names_the_old_label again
 
 nodev() {
 	answered y "$MKQDISK" -c /dev/nosuch -l foo
-	want_rc 255 && want_stdout "$(asked /dev/nosuch foo)" &&
+	want_rc 255 && want_stdout "${head}Writing new quorum disk label 'foo' to /dev/nosuch.
+" &&
 		want_stderr_has "/dev/nosuch cannot be read: No such file or directory"
 }
-check mkqdisk_rejects_missing_device nodev
+check mkqdisk_rejects_missing_device_before_it_asks nodev
 
 not_block() {
 	local f
@@ -139,7 +140,8 @@ not_block() {
 	mkfifo "$tmp/fifo"
 	for f in "$tmp/file" "$tmp" /dev/null "$tmp/fifo"; do
 		run "$MKQDISK" -y -c "$f" -l foo
-		want_rc 255 && want_stdout "$(asked "$f" foo)" &&
+		want_rc 255 && want_stdout "${head}Writing new quorum disk label 'foo' to $f.
+" &&
 			want_stderr_has "$f is not a block device" || return 1
 	done
 }

@@ -127,7 +127,7 @@ too_small() {
 		run "$MKQDISK" -y -c "$dev" -l foo
 		want_rc 255 && want_stderr_has "$dev is too small: it has 69632 bytes, but a quorum disk needs at least 73728" &&
 			cmp -s -n 69632 "$image" /dev/zero || return 1
-		tail -c 20 "$tmp/stdout" | grep -q 'proceed \[N/y\] ? $' || because "more on stdout" || return 1
+		! grep -q proceed "$tmp/stdout" || because "it asks for a confirmation" || return 1
 	done
 }
 check too_small_device_is_rejected_and_unchanged too_small

@@ -6,7 +6,7 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 21
+plan 22
 
 two_luns() {
 	partitions_none
@@ -20,6 +20,15 @@ two_luns() {
 		because "$(cat "$tmp/stdout")"
 }
 check legacy_23_duplicate_label_is_rejected_with_both_disks_listed two_luns
+
+# The user may have no access to the directories of these two files.
+plain_user() {
+	cp "$MKQDISK" "$tmp/program" && chmod 755 "$tmp/program" && chmod 644 "$QDISK_PARTITIONS" || return 1
+	run env QDISK_PARTITIONS=/proc/self/fd/8 setpriv --reuid 65534 --regid 65534 --clear-groups \
+		/proc/self/fd/7 -L 7< "$tmp/program" 8< "$QDISK_PARTITIONS"
+	want_rc 255 && want_stderr_has "2 block device(s) could not be searched: permission denied; run as root"
+}
+check listing_names_the_missing_permission plain_user
 
 two_luns_listed() {
 	run "$MKQDISK" -f twin
