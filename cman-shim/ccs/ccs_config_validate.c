@@ -165,8 +165,12 @@ int main(int argc, char **argv)
 	status = clusterconf_validate(o.file, &config, &errors);
 	if (status < 0)
 		return fail(&o, status, &errors);
-	for (uint32_t i = 0; o.verbose && i < config.notice_count; i++)
-		(void)puts(config.notice[i].text);
+	for (uint32_t i = 0; i < config.notice_count; i++) {
+		if (config.notice[i].mistake)
+			(void)fprintf(stderr, "Warning: %s\n", config.notice[i].text);
+		else if (o.verbose)
+			(void)puts(config.notice[i].text);
+	}
 	if (!o.quiet)
 		(void)puts("Configuration validates");
 	return check_version(&o, &config);

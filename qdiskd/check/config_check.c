@@ -47,7 +47,8 @@ static void copy_findings(struct checker *j)
 		     findings->finding[i].text);
 	for (uint32_t i = 0; i < c->notice_count; i++) {
 		if (!c->notice[i].corosync)
-			info(j, "notice", "", "%s", c->notice[i].text);
+			find(j, c->notice[i].mistake ? QD_SEV_WARNING : QD_SEV_INFO, "notice", "",
+			     "%s", c->notice[i].text);
 	}
 }
 

@@ -7,6 +7,10 @@
 
 #define ACTION_LEN 32u
 
+/* The names under which fence agents take a plug, and the address of a device. */
+#define PLUG_KEYS    "plug port domain uuid"
+#define ADDRESS_KEYS "ip ipaddr hostname"
+
 const char *agent_args_next(const char *line)
 {
 	line += strcspn(line, "\n");
@@ -62,10 +66,10 @@ static bool has_line(const char *args, const char *wanted)
 	return false;
 }
 
-static bool has_target_lines_of(const char *args, const char *other)
+static bool has_target_lines_of(const char *args, const char *other, const char *ignored)
 {
 	for (const char *line = other; *line; line = agent_args_next(line)) {
-		if (!agent_args_key_is(line, "action option") && !has_line(args, line))
+		if (!agent_args_key_is(line, ignored) && !has_line(args, line))
 			return false;
 	}
 	return true;
@@ -73,7 +77,33 @@ static bool has_target_lines_of(const char *args, const char *other)
 
 bool agent_args_same_target(const char *a, const char *b)
 {
-	return has_target_lines_of(a, b) && has_target_lines_of(b, a);
+	static const char ignored[] = "action option";
+
+	return has_target_lines_of(a, b, ignored) && has_target_lines_of(b, a, ignored);
+}
+
+static bool same_value(const char *a, const char *b, const char *keys)
+{
+	char value_a[QD_PATH_LEN], value_b[QD_PATH_LEN];
+
+	(void)agent_args_get(a, keys, value_a, sizeof(value_a));
+	(void)agent_args_get(b, keys, value_b, sizeof(value_b));
+	return strcmp(value_a, value_b) == 0;
+}
+
+bool agent_args_same_plug(const char *a, const char *b)
+{
+	static const char ignored[] = PLUG_KEYS
+		" " ADDRESS_KEYS
+		" action option nodename delay login username passwd password passwd_script password_script";
+	char value[2];
+
+	/* Without a plug or an address, an agent finds the node by its name. */
+	if (!agent_args_get(a, PLUG_KEYS " " ADDRESS_KEYS, value, sizeof(value)))
+		return false;
+	if (!same_value(a, b, PLUG_KEYS) || !same_value(a, b, ADDRESS_KEYS))
+		return false;
+	return has_target_lines_of(a, b, ignored) && has_target_lines_of(b, a, ignored);
 }
 
 bool agent_method_fences(const struct qd_config *config, const struct qd_fence_method *method)

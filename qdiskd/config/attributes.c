@@ -46,6 +46,7 @@
 
 static const struct clusterconf_rule rules[] = {
 	{ "cluster", "name", AS_TEXT, CONFIG(cluster), 0, 0, NULL, "the cluster's name" },
+	{ "cluster", "alias", KNOWN },
 	{ "cluster", "config_version", AS_NUMBER, CONFIG(config_version), 0, UINT32_MAX - 1, NULL,
 	  "a number that you increase with every change" },
 

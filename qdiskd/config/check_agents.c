@@ -40,6 +40,7 @@
 #define ATTRIBUTE "warning\tagent-attribute"
 #define UNFENCE	  "warning\tagent-unfence"
 #define ACTION	  "error\tfence-action"
+#define DELAY	  "warning\tfence-delay"
 
 enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
 
@@ -259,6 +260,19 @@ static void on_missing(void *arg, const char *path)
 			       qd_config_text(&a->config, a->use.device->agent), path);
 }
 
+static void delay_check(struct agents *a)
+{
+	char delay[16];
+
+	(void)agent_args_get(qd_config_text(&a->config, a->use.device->args), "delay", delay,
+			     sizeof(delay));
+	if (a->use.method && strtoul(delay, NULL, 10) > 0)
+		finding_report(
+			a, DELAY,
+			"remove the parameter; to favor the node that runs a service, see qdisk-heuristics(7)",
+			"the parameter delay postpones the recovery, but the quorum disk decides which node survives a partition");
+}
+
 static void device_check(struct agents *a)
 {
 	struct agent *g = agent_of(a);
@@ -323,6 +337,8 @@ int main(int argc, char **argv)
 	a->node = argv[2];
 	walk(a, agent_start);
 	walk(a, device_check);
+	if (!a->node) /* a delay does not explain why fence_node has failed */
+		walk(a, delay_check);
 	overflow_print(a);
 	return AGENTS_DONE;
 }

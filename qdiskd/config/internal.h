@@ -56,18 +56,17 @@ const char *clusterconf_place_of(const struct clusterconf_element *e, const char
 /** Initialize a configuration to the state of an empty file. */
 void clusterconf_init(struct qd_config *config, const char *file);
 
-/**
- * Add a notice to the configuration. If the list is full, its last entry reports the overflow.
- *
- * @param corosync  true for a "remark": a notice about a setting that has no equivalent in
- *                  corosync.conf, which the program that generates that file displays
- */
-void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, const char *format, ...)
-	__attribute__((format(printf, 4, 5)));
+enum clusterconf_note { NOTE_NOTICE, NOTE_MISTAKE, NOTE_REMARK };
+
+/** Add a notice to the configuration. If the list is full, its last entry reports the overflow. */
+void clusterconf_note(struct clusterconf *cc, enum clusterconf_note kind, uint32_t line,
+		      const char *format, ...) __attribute__((format(printf, 4, 5)));
 /** Add an ordinary notice. */
-#define clusterconf_notice(cc, ...) clusterconf_note(cc, false, __VA_ARGS__)
-/** Add a remark about the conversion to corosync.conf. */
-#define clusterconf_remark(cc, ...) clusterconf_note(cc, true, __VA_ARGS__)
+#define clusterconf_notice(cc, ...) clusterconf_note(cc, NOTE_NOTICE, __VA_ARGS__)
+/** Add a notice about a probable mistake. */
+#define clusterconf_warn(cc, ...) clusterconf_note(cc, NOTE_MISTAKE, __VA_ARGS__)
+/** Add a notice about a setting that has no equivalent in corosync.conf. */
+#define clusterconf_remark(cc, ...) clusterconf_note(cc, NOTE_REMARK, __VA_ARGS__)
 
 /**
  * Return a child that should occur at most once, or NULL. As in CMAN, only the first occurrence is

@@ -128,11 +128,39 @@ static bool read_devices(struct clusterconf *cc, const struct clusterconf_elemen
 		count++;
 	}
 	if (count == 0)
-		clusterconf_notice(cc, parent->line,
-				   "<%s> of node %s has no <device> and can never succeed",
-				   parent->name, victim);
+		clusterconf_warn(cc, parent->line,
+				 "<%s> of node %s has no <device> and can never succeed",
+				 parent->name, victim);
 	*ret_count = count;
 	return true;
+}
+
+static bool node_has_plug(const struct qd_config *config, const struct qd_config_node *node,
+			  const char *args)
+{
+	for (const struct qd_fence_method *m = node->method; m < node->method + node->method_count;
+	     m++) {
+		for (uint32_t i = 0; i < m->device_count; i++) {
+			if (agent_args_same_plug(qd_config_text(config, m->device[i].args), args))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* A <clusternode> is often a copy of the previous one, and its plug is easily left unchanged. */
+static void check_plug(struct clusterconf *cc, uint32_t line, const struct qd_config_node *node,
+		       const struct qd_fence_device *device)
+{
+	for (const struct qd_config_node *other = cc->config->node; other < node; other++) {
+		if (!node_has_plug(cc->config, other, qd_config_text(cc->config, device->args)))
+			continue;
+		clusterconf_warn(
+			cc, line,
+			"<device> name=\"%.40s\" gives node %.60s the same plug or BMC as node %.60s, so the wrong machine may be fenced; correct its port or address",
+			qd_config_text(cc->config, device->name), node->name, other->name);
+		return;
+	}
 }
 
 static bool read_method(struct clusterconf *cc, const struct clusterconf_element *e,
@@ -156,11 +184,13 @@ static bool read_method(struct clusterconf *cc, const struct clusterconf_element
 	if (!read_devices(cc, e, all, node->name, m->device, &m->device_count))
 		return false;
 	if (m->device_count > 0 && !agent_method_fences(cc->config, m))
-		clusterconf_notice(
+		clusterconf_warn(
 			cc, e->line,
 			"<method> name=\"%.100s\" of node %.100s can never succeed, because "
 			"none of its devices has action=\"reboot\" or action=\"off\"",
 			name, node->name);
+	for (uint32_t i = 0; i < m->device_count; i++)
+		check_plug(cc, e->line, node, &m->device[i]);
 	node->method_count++;
 	return true;
 }

@@ -113,6 +113,41 @@ static bool check_attribute(struct clusterconf *cc, const struct place *place,
 	return true;
 }
 
+/* Return the element in which one with this name belongs, or NULL if there is none. */
+static const char *parent_of(const char *name)
+{
+	for_each_place (p) {
+		if (p->parent[0] && strcmp(p->name, name) == 0)
+			return p->parent;
+	}
+	return NULL;
+}
+
+static void warn_ignored(struct clusterconf *cc, const struct clusterconf_element *e)
+{
+	const char *parent = parent_of(e->name);
+
+	if (parent)
+		clusterconf_warn(cc, e->line, "<%s> inside <%.64s> is ignored; move it into <%s>",
+				 e->name, e->parent->name, parent);
+	else
+		clusterconf_warn(
+			cc, e->line,
+			"<%.64s> inside <%s> is unknown and is ignored; correct its name or remove it",
+			e->name, e->parent->name);
+}
+
+/* Look for our elements inside that of another program. The parser bounds the depth of the tree. */
+static void check_foreign_element(struct clusterconf *cc, const struct clusterconf_element *e)
+{
+	for (const struct clusterconf_element *c = e->children; c; c = c->next) {
+		if (parent_of(c->name))
+			warn_ignored(cc, c);
+		else
+			check_foreign_element(cc, c);
+	}
+}
+
 /* Check the attributes and, recursively, the children of a known element. */
 static bool check_element(struct clusterconf *cc, const struct place *place,
 			  const struct clusterconf_element *e)
@@ -134,9 +169,9 @@ static bool check_element(struct clusterconf *cc, const struct place *place,
 				strcmp(e->name, "quorumd") == 0 ? "<heuristic>" : "no element");
 		else if (place != places ||
 			 !qd_text_is_one_of(c->name, strlen(c->name), foreign_elements))
-			clusterconf_notice(cc, c->line,
-					   "<%.64s> inside <%s> is unknown and is ignored", c->name,
-					   e->name);
+			warn_ignored(cc, c);
+		else
+			check_foreign_element(cc, c);
 	}
 	return good;
 }

@@ -41,7 +41,7 @@ static const char *check_values(const struct qd_config *c)
 	if (!c->cluster[0] && !c->corosync_conf_only) /* corosync allows an unnamed cluster */
 		return "name";
 	for (uint32_t i = 0; i < c->notice_count && i < QD_NOTICES_MAX; i++) {
-		if (!bool_good(&c->notice[i].corosync) ||
+		if (!bool_good(&c->notice[i].corosync) || !bool_good(&c->notice[i].mistake) ||
 		    !qd_text_is_line(c->notice[i].text, sizeof(c->notice[i].text)))
 			return "notice";
 	}

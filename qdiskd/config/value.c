@@ -100,7 +100,8 @@ const char *clusterconf_place_of(const struct clusterconf_element *e, const char
 	return text;
 }
 
-void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, const char *format, ...)
+void clusterconf_note(struct clusterconf *cc, enum clusterconf_note kind, uint32_t line,
+		      const char *format, ...)
 {
 	struct qd_config *config = cc->config;
 	struct qd_notice *n;
@@ -112,12 +113,14 @@ void clusterconf_note(struct clusterconf *cc, bool corosync, uint32_t line, cons
 	if (config->notice_count == QD_NOTICES_MAX) {
 		n--;
 		n->corosync = false;
+		n->mistake |= kind == NOTE_MISTAKE;
 		(void)snprintf(n->text, sizeof(n->text),
 			       "%s: further notices were omitted; resolve those above to see them",
 			       cc->file);
 		return;
 	}
-	n->corosync = corosync;
+	n->corosync = kind == NOTE_REMARK;
+	n->mistake = kind == NOTE_MISTAKE;
 	va_start(args, format);
 	message_format(cc, line, n->text, sizeof(n->text), format, args);
 	va_end(args);
@@ -160,10 +163,9 @@ const struct clusterconf_element *clusterconf_single(struct clusterconf *cc,
 	const struct clusterconf_element *more = first;
 
 	while (more && (more = clusterconf_next(more)))
-		clusterconf_notice(
-			cc, more->line,
-			"<%s> appears more than once; only the first, in line %u, is used", name,
-			first->line);
+		clusterconf_warn(cc, more->line,
+				 "<%s> appears more than once; only the first, in line %u, is used",
+				 name, first->line);
 	return first;
 }
 

@@ -30,7 +30,18 @@ all_are_told() {
 }
 version_0() { sed 's/config_version="5"/config_version="0"/' "$good" > "$tmp/0.conf"; says 253 '' -R 1 -f "$tmp/0.conf"; }
 
-plan 18
+misspelled() {
+	sed 's|</cluster>|<fencing/>&|' "$good" > "$tmp/typo.conf"
+	says 0 '' -q -f "$tmp/typo.conf" && grep -q '^Warning: .*typo.conf:[0-9]*: <fencing> inside <cluster>' "$tmp/out"
+}
+with_alias() {
+	sed 's/<cluster /&alias="a" /' "$good" > "$tmp/named.conf"
+	says 0 '' -v -f "$tmp/named.conf" && ! grep -q alias "$tmp/out"
+}
+
+plan 20
+check ccs_validate_warns_of_a_misspelled_element_even_if_quiet misspelled
+check ccs_validate_accepts_an_alias_silently with_alias
 check ccs_validate_accepts_valid_file says 0 'Configuration validates' -f "$good"
 check ccs_validate_accepts_valid_file_with_load_option says 0 'Configuration validates' -l "$good"
 check ccs_validate_quiet_prints_nothing_for_valid_file silent_when_valid

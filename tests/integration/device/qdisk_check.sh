@@ -341,6 +341,11 @@ host_settings() {
 	rm -f "$tmp/logind.conf" "$tmp/dumps" "$tmp/cib"
 	return $rc
 }
+# device_warns ATTRIBUTE PATTERN: expect this warning if the devices of both nodes have the attribute.
+device_warns() {
+	label_lun && conf "$dev" && sed -i "s|<device name=\"d\"|& $1|" "$tmp/conf" &&
+		checked 0 -c "$tmp/conf" && tr -s ' \n' ' ' < "$tmp/out" | grep -qi "warning $2"
+}
 only_turns_on() {
 	label_lun && conf "$dev" && sed -i 's|<device name="d"|& action="on"|' "$tmp/conf" &&
 		checked 1 --json -c "$tmp/conf" && [[ " $(names)" == *" fence-action "* ]]
@@ -497,7 +502,7 @@ outage_mode_needs_freeze() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 51
+plan 53
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -528,6 +533,8 @@ check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage
 check fence_scsi_without_aptpl_is_a_warning volatile_keys
 check check_reports_host_settings_that_break_fencing host_settings
 check check_fails_for_fence_method_that_only_powers_on only_turns_on
+check check_warns_of_two_nodes_with_the_same_plug device_warns 'port="1"' 'notice: .*the same plug'
+check check_warns_of_a_delay_in_cluster_conf device_warns 'delay="15"' 'fence-delay: '
 check check_reports_missing_agent missing
 check check_reports_non_executable_agent not_executable
 check check_reports_missing_required_attribute_per_node needy

@@ -223,7 +223,7 @@ TEST(more_than_64_nodes_are_rejected)
 TEST(elements_of_other_cman_components_are_ignored_silently)
 {
 	assert_int_equal(parse_inside("<dlm/><gfs_controld/><group/><rm><failoverdomains>"
-				      "<a b=\"&#10;\"/></failoverdomains><quorumd/></rm><clvmd/>"
+				      "<a b=\"&#10;\"/></failoverdomains></rm><clvmd/>"
 				      "<fence_xvmd/><event/><amf/><aisexec/><service/><uidgid/>"),
 			 0);
 	assert_int_equal(config.notice_count, 0);
@@ -242,6 +242,47 @@ TEST(unknown_elements_and_attributes_cause_notices)
 	assert_noticed(":3: <node> inside <clusternodes> is unknown and is ignored");
 	assert_noticed("<clusternode> vote=\"***\" is unknown and is ignored");
 	assert_noticed(":4: <mehtod> inside <fence> is unknown and is ignored");
+}
+
+TEST(misplaced_elements_are_mistakes_even_inside_those_of_other_programs)
+{
+	is(parse_inside("<heuristic/><rm><service><fence/></service></rm>"), 0);
+	is(config.notice_count, 2);
+	assert_noticed("<heuristic> inside <cluster> is ignored; move it into <quorumd>");
+	assert_noticed("<fence> inside <service> is ignored; move it into <clusternode>");
+	assert_true(config.notice[0].mistake && config.notice[1].mistake);
+}
+
+#define FENCED_NODE(id)                           \
+	"<clusternode name='n" id "' nodeid='" id \
+	"'><fence><method name='m'><device %s/></method></fence></clusternode>"
+
+/* Return true if two nodes whose devices have these attributes draw a warning. */
+static bool share_a_plug(const char *first, const char *second)
+{
+	char text[1024];
+
+	(void)snprintf(text, sizeof(text),
+		       "<clusternodes>" FENCED_NODE("1") FENCED_NODE(
+			       "2") "</clusternodes><fencedevices>"
+				    "<fencedevice name='a' agent='fence_x' ipaddr='a'/>"
+				    "<fencedevice name='copy' agent='fence_x' ip='a' passwd='p'/>"
+				    "<fencedevice name='b' agent='fence_x' ipaddr='b'/>"
+				    "<fencedevice name='keys' agent='fence_scsi'/></fencedevices>",
+		       first, second);
+	is(parse_inside(text), 0);
+	return config.notice_count > 0 && config.notice[0].mistake;
+}
+
+TEST(two_nodes_with_the_same_plug_draw_a_warning)
+{
+	assert_true(share_a_plug("name='a' port='1'", "name='a' plug='1' delay='5'"));
+	assert_noticed("gives node n2 the same plug or BMC as node n1");
+	assert_true(share_a_plug("name='a'", "name='copy'"));
+	assert_false(share_a_plug("name='a' port='1'", "name='a' port='2'"));
+	assert_false(share_a_plug("name='a' port='1'", "name='b' port='1'"));
+	assert_false(share_a_plug("name='a' port='1'", "name='a' port='1' switch='2'"));
+	assert_false(share_a_plug("name='keys'", "name='keys'"));
 }
 
 TEST(excess_notices_are_replaced_by_a_summary)

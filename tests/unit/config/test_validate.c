@@ -63,6 +63,7 @@ static const struct {
 	WRONG(log.debug, 0x80, "debug"),
 	WRONG(cluster, 0x00, "name"),
 	WRONG(notice[0].corosync, 0x02, "notice"),
+	WRONG(notice[0].mistake, 0x02, "notice"),
 	WRONG(totem.transport, BIG, "transport"),
 	WRONG(totem.secauth, BIG, "secauth"),
 	WRONG(totem.keyfile, 'x', "keyfile"),
