@@ -35,8 +35,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"{\"version\":1,\"cluster\":\"rig\",\"node_id\":1,\"node_name\":\"n1\","
 		"\"device\":\"/dev/qlun\",\"label\":\"rig\",\"state\":\"master\",\"score\":1,"
 		"\"score_max\":2,\"score_required\":1,\"score_stable_ms\":0,"
-		"\"daemon_version\":\"" QD_VERSION
-		"\",\"master\":1,"
+		"\"daemon_version\":\"" QD_VERSION "\",\"master\":1,"
 		"\"visible\":[1,3],\"initializing\":[2],\"quorate_set\":[1,3],"
 		"\"timings\":{\"interval_ms\":200,\"tko\":8,\"tko_up\":2,\"upgrade_wait\":2,"
 		"\"master_wait\":3},\"if_lost\":[{\"loss\":\"master\",\"survives\":true,"
