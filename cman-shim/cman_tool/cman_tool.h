@@ -15,7 +15,7 @@
 #define CMAN_TOOL_NAMES_MAX	10 /* maximum number of -n options */
 #define CMAN_TOOL_NAME_LEN	65 /* longest node name, in bytes */
 #define CMAN_TOOL_ADDRESSES_MAX 8  /* addresses per node; corosync's limit */
-#define CMAN_TOOL_TIMED_OUT	2  /* exit code if the timeout of -t expires */
+#define CMAN_TOOL_TIMED_OUT	2  /* exit code if a change or state was awaited in vain */
 
 /* ---- options.c: the command line ---- */
 
@@ -160,6 +160,19 @@ uint64_t cman_tool_deadline(const struct cman_tool_options *o);
  */
 int cman_tool_await(cman_handle_t handle, bool quorate, uint64_t deadline_ms);
 
+/** Return true if the change that `arg` describes is in effect. */
+typedef bool (*cman_tool_effect_fn)(cman_handle_t handle, const void *arg);
+
+/** Poll for up to `limit_ms` until a change is in effect. Return false, without a message, if it is not. */
+bool cman_tool_confirm(cman_handle_t handle, cman_tool_effect_fn in_effect, const void *arg,
+		       unsigned limit_ms);
+
+/** How long a daemon may take to show a change that it has accepted. */
+#define CMAN_TOOL_CONFIRM_MS 20000u
+
+/** Get the cluster's votes and size, without the addresses. Return false with errno set on failure. */
+bool cman_tool_info(cman_handle_t handle, cman_extra_info_t *ret_info);
+
 /* ---- service.c: corosync and qdiskd as services ---- */
 
 /**
@@ -172,6 +185,9 @@ int cman_tool_service_find(const char *program);
 
 /** Return true if the service, "corosync" or "qdiskd", is running. */
 bool cman_tool_service_runs(const char *program);
+
+/** Return true if Pacemaker, which has no PID file, is running on this node. */
+bool cman_tool_pacemaker_runs(void);
 
 /**
  * Wait until a process has exited.
@@ -196,6 +212,12 @@ int cman_tool_service_start(const struct cman_tool_options *o, const char *progr
  * @return 0, or a negative errno after printing a message
  */
 int cman_tool_service_stop(const struct cman_tool_options *o, const char *program);
+
+/** Return true if qdiskd would accept the quorum disk that cluster.conf names. Otherwise print why not. */
+bool cman_tool_disk_is_usable(const struct cman_tool_options *o);
+
+/** Start qdiskd, and wait until it has registered the quorum device. Return false after printing why not. */
+bool cman_tool_start_qdiskd(cman_handle_t handle, const struct cman_tool_options *o);
 
 /**
  * Make qdiskd reload its configuration, and wait up to 70 seconds for the result.
@@ -226,7 +248,7 @@ int cman_tool_join(const struct cman_tool_options *o);
 /** Print the protocol and configuration versions or, with -r, reload the configuration. */
 int cman_tool_version(cman_handle_t handle, const struct cman_tool_options *o);
 
-/** Kill corosync on the nodes named with -n. Returns 0 even if that fails. */
+/** Kill corosync on the nodes named with -n, and wait until they have left. */
 int cman_tool_kill(cman_handle_t handle, const struct cman_tool_options *o);
 
 /** Set the votes of the node named with -n, or of this node. */
@@ -238,7 +260,7 @@ int cman_tool_expected(cman_handle_t handle, const struct cman_tool_options *o);
 /** Turn corosync's debug logging on or off. */
 int cman_tool_debuglog(cman_handle_t handle, const struct cman_tool_options *o);
 
-/** Stop qdiskd and then corosync on this node. If corosync cannot be stopped, restart qdiskd. */
+/** Stop qdiskd and corosync on this node, unless Pacemaker or another program needs them. */
 int cman_tool_leave(cman_handle_t handle, const struct cman_tool_options *o);
 
 #endif

@@ -138,6 +138,18 @@ static bool find_node(const struct cman_tool_options *o, struct cman_tool_conf *
 	return false;
 }
 
+static void previous_read(struct cman_tool_conf *conf)
+{
+	FILE *file = fopen(COROSYNC_CONF, "re");
+	size_t size = 0;
+
+	if (file) {
+		size = fread(conf->previous, 1, sizeof(conf->previous) - 1, file);
+		(void)fclose(file);
+	}
+	conf->previous[size] = '\0';
+}
+
 bool cman_tool_conf_make(const struct cman_tool_options *o, struct cman_tool_conf *ret)
 {
 	struct qd_config *config = &ret->config;
@@ -154,6 +166,7 @@ bool cman_tool_conf_make(const struct cman_tool_options *o, struct cman_tool_con
 				 error, sizeof(error)))
 		return !cman_tool_fail("%s", error);
 	remark(o, ret);
+	previous_read(ret);
 	return true;
 }
 
@@ -167,9 +180,18 @@ bool cman_tool_conf_foreign(void)
 	       strcmp(start, GENERATED_HEADER) != 0;
 }
 
+/* Replace corosync.conf, and keep the mode of an existing file. Return 0 or a negative errno. */
+static int replace(const char *text)
+{
+	struct stat old;
+	const mode_t mode = stat(COROSYNC_CONF, &old) == 0 ? old.st_mode & 0777 : 0644;
+
+	return file_replace(COROSYNC_CONF, mode, FILE_SYNC, text, strlen(text));
+}
+
 /*
- * Write corosync.conf, and keep the mode of an existing file. All options except -P are already part
- * of the generated text. Return 0 or a negative errno.
+ * Write corosync.conf. All options except -P are already part of the generated text.
+ * Return 0 or a negative errno.
  */
 static int write_new(const struct cman_tool_options *o, const struct cman_tool_conf *conf)
 {
@@ -178,8 +200,6 @@ static int write_new(const struct cman_tool_options *o, const struct cman_tool_c
 			    GENERATED_HEADER " from %s; edit that file instead of this one\n%s%s",
 			    conf->file, conf->corosync.text,
 			    o->no_realtime ? "\nsystem {\n\tsched_rr: no\n}\n" : "");
-	struct stat old;
-	const mode_t mode = stat(COROSYNC_CONF, &old) == 0 ? old.st_mode & 0777 : 0644;
 	int error = 0;
 
 	if (size < 0)
@@ -192,7 +212,7 @@ static int write_new(const struct cman_tool_options *o, const struct cman_tool_c
 					     " has been saved as " COROSYNC_CONF_KEPT);
 	}
 	if (!error)
-		error = file_replace(COROSYNC_CONF, mode, FILE_SYNC, text, (size_t)size);
+		error = replace(text);
 	free(text);
 	return error;
 }
@@ -209,4 +229,22 @@ bool cman_tool_conf_install(const struct cman_tool_options *o, const struct cman
 	(void)mkdir(LOG_DIRECTORY, 0755); /* it may exist; corosync reports any other error */
 	error = write_new(o, conf);
 	return !error || !cman_tool_fail(COROSYNC_CONF ": %s", strerror(-error));
+}
+
+static int restore(const struct cman_tool_conf *conf)
+{
+	if (!conf->previous[0])
+		return unlink(COROSYNC_CONF) == 0 ? 0 : -errno;
+	if (strncmp(conf->previous, GENERATED_HEADER, strlen(GENERATED_HEADER)) != 0)
+		return rename(COROSYNC_CONF_KEPT, COROSYNC_CONF) == 0 ? 0 : -errno;
+	return replace(conf->previous);
+}
+
+void cman_tool_conf_restore(const struct cman_tool_conf *conf)
+{
+	const int error = restore(conf);
+
+	if (error)
+		(void)cman_tool_fail("cannot restore the previous " COROSYNC_CONF ": %s",
+				     strerror(-error));
 }

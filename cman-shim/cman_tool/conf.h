@@ -22,6 +22,7 @@ struct cman_tool_conf {
 	struct qd_params params;       /* effective parameters; set only if has_device is true */
 	struct qd_findings findings;   /* validation results; set only if has_device is true */
 	struct corosync_conf corosync; /* the generated corosync.conf */
+	char previous[2 * COROSYNC_CONF_BYTES]; /* the file that it replaces; "" if there is none */
 };
 
 /* ---- local_node.c: identifying the local node ---- */
@@ -79,5 +80,8 @@ bool cman_tool_conf_foreign(void);
  * @return false, after printing the reason, if the key file is unreadable or the write fails
  */
 bool cman_tool_conf_install(const struct cman_tool_options *o, const struct cman_tool_conf *conf);
+
+/** Undo cman_tool_conf_install(). Print the reason if that fails. */
+void cman_tool_conf_restore(const struct cman_tool_conf *conf);
 
 #endif

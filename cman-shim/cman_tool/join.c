@@ -37,7 +37,7 @@ static int start(const struct cman_tool_options *o, const struct cman_tool_conf 
 		return cman_tool_fail(
 			"corosync was started but does not respond: %s; check its log",
 			cman_tool_error_text(errno));
-	if (conf->has_device && cman_tool_service_start(o, "qdiskd") != 0)
+	if (conf->has_device && !cman_tool_start_qdiskd(*ret_handle, o))
 		return EXIT_FAILURE;
 	return EXIT_SUCCESS;
 }
@@ -67,13 +67,17 @@ int cman_tool_join(const struct cman_tool_options *o)
 
 	if (code != EXIT_SUCCESS)
 		return code;
-	if (!cman_tool_conf_make(o, &conf))
+	if (!cman_tool_conf_make(o, &conf) || (conf.has_device && !cman_tool_disk_is_usable(o)))
 		return cman_tool_fail("Not joining, configuration is not valid");
 	if (!cman_tool_conf_install(o, &conf))
 		return EXIT_FAILURE;
 	code = start(o, &conf, &handle);
-	if (code == EXIT_SUCCESS && (o->wait || o->wait_quorate))
+	if (code != EXIT_SUCCESS) {
+		(void)cman_tool_service_stop(o, "corosync");
+		cman_tool_conf_restore(&conf);
+	} else if (o->wait || o->wait_quorate) {
 		code = cman_tool_await(handle, o->wait_quorate, deadline_ms);
+	}
 	if (handle)
 		(void)cman_finish(handle);
 	return code;

@@ -2,6 +2,7 @@
 /* cman_tool: start and stop corosync and qdiskd on this node. */
 #include "cman_tool.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <libgen.h>
 #include <limits.h>
@@ -73,6 +74,19 @@ bool cman_tool_service_runs(const char *program)
 	if (fd >= 0)
 		(void)close(fd);
 	return fd >= 0;
+}
+
+bool cman_tool_pacemaker_runs(void)
+{
+	DIR *processes = opendir("/proc");
+	bool found = false;
+
+	if (!processes)
+		return false;
+	for (const struct dirent *e; !found && (e = readdir(processes));)
+		found = is_service((int)strtol(e->d_name, NULL, 10), "pacemakerd");
+	(void)closedir(processes);
+	return found;
 }
 
 int cman_tool_service_await_end(int pidfd, int limit_ms)
@@ -172,6 +186,34 @@ int cman_tool_service_stop(const struct cman_tool_options *o, const char *progra
 		error = cman_tool_service_await_end(fd, STOP_LIMIT_MS);
 	(void)close(fd);
 	return report("stop", program, error);
+}
+
+bool cman_tool_disk_is_usable(const struct cman_tool_options *o)
+{
+	const int error = run_program(o, START_LIMIT_MS, "qdiskd", "-t", "-n");
+
+	return error != -ECANCELED && report("run", "qdiskd", error) == 0;
+}
+
+static bool device_is_registered(cman_handle_t handle, const void *unused)
+{
+	cman_qdev_info_t device;
+
+	(void)unused;
+	return cman_get_quorum_device(handle, &device) == 0;
+}
+
+bool cman_tool_start_qdiskd(cman_handle_t handle, const struct cman_tool_options *o)
+{
+	if (cman_tool_service_start(o, "qdiskd") == 0) {
+		if (cman_tool_confirm(handle, device_is_registered, NULL, START_LIMIT_MS))
+			return true;
+		(void)cman_tool_fail("qdiskd has not registered the quorum device; see its log");
+	}
+
+	/* Otherwise systemd would keep restarting it. */
+	(void)cman_tool_service_stop(o, "qdiskd");
+	return false;
 }
 
 /* Use qdisk-tool rather than a signal, because it reports the result of the reload. */

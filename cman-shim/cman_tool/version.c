@@ -4,68 +4,143 @@
 
 #include <errno.h>
 #include <stdlib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "config/config.h"
+#include "status/client.h"
+#include "status/server.h"
 
-/* Whether the new configuration has a quorum disk. */
-enum device {
-	DEVICE_UNKNOWN, /* corosync.conf is maintained manually */
-	DEVICE_NONE,
-	DEVICE_CONFIGURED,
-};
+/* ---- The check ---- */
+
+/* Return true if the first line with this key is the same in both texts, or missing in both. */
+static bool same_line(const char *before, const char *after, const char *key)
+{
+	const char *a = strstr(before, key), *b = strstr(after, key);
+
+	if (!a || !b)
+		return a == b;
+	return strncmp(a, b, strcspn(a, "\n") + 1) == 0;
+}
+
+/* Corosync ignores a change of these keys until it is restarted. */
+static bool corosync_can_reload(const struct cman_tool_conf *conf)
+{
+	static const char *const keys[] = { "\tcluster_name", "\ttransport", "\tmcastport",
+					    "\tnetmtu" };
+
+	for (size_t i = 0; conf->previous[0] && i < sizeof(keys) / sizeof(keys[0]); i++) {
+		if (!same_line(conf->previous, conf->corosync.text, keys[i]))
+			return !cman_tool_fail(
+				"Not reloading, corosync cannot change %s while it runs; let all nodes leave, and then join again",
+				keys[i] + 1);
+	}
+	return true;
+}
+
+/* Read the new configuration. Return false, after printing the reason, if it must not be loaded. */
+static bool check(const struct cman_tool_options *o, const cman_version_t *running,
+		  struct cman_tool_conf *ret_conf)
+{
+	if (cman_tool_conf_foreign())
+		return !cman_tool_fail(
+			"Not reloading, corosync.conf was not written by cman_tool; move it away to have it generated, or edit it and run 'corosync-cfgtool -R' and 'qdisk-tool reload'");
+	if (!cman_tool_conf_make(o, ret_conf) ||
+	    (ret_conf->has_device && !cman_tool_disk_is_usable(o)))
+		return !cman_tool_fail("Not reloading, configuration is not valid");
+	if (o->check == CHECK_FAIL && ret_conf->config.config_version <= running->cv_config)
+		return !cman_tool_fail(
+			"Not reloading, config version older or equal the running config");
+	return corosync_can_reload(ret_conf);
+}
+
+/* ---- The change ---- */
+
+/* Make corosync on every node reload its own file. */
+static bool reload_corosync(cman_handle_t handle, cman_version_t version)
+{
+	version.cv_config = 0;
+	return cman_set_version(handle, &version) == 0 ||
+	       !cman_tool_fail_errno("can't set version");
+}
 
 /*
  * Start qdiskd if a quorum disk was added, or else make it reload. If the disk was removed, there
  * is nothing to do: corosync has notified qdiskd, which then exits.
  */
-static int update_qdiskd(const struct cman_tool_options *o, enum device device)
+static bool update_qdiskd(cman_handle_t handle, const struct cman_tool_options *o,
+			  const struct cman_tool_conf *conf)
 {
-	if (device == DEVICE_NONE)
-		return 0;
-	if (device == DEVICE_CONFIGURED && !cman_tool_service_runs("qdiskd"))
-		return cman_tool_service_start(o, "qdiskd");
-	return cman_tool_reload_qdiskd(o);
+	if (!conf->has_device)
+		return true;
+	if (!cman_tool_service_runs("qdiskd"))
+		return cman_tool_start_qdiskd(handle, o);
+	return cman_tool_reload_qdiskd(o) == 0;
 }
 
-/*
- * Regenerate corosync.conf from cluster.conf, unless corosync.conf is maintained manually. In that
- * case the administrator has already edited it.
- */
-static int regenerate_conf(const struct cman_tool_options *o, const cman_version_t *running,
-			   enum device *ret_device)
-{
-	static struct cman_tool_conf conf; /* large */
+/* ---- The confirmation ---- */
 
-	if (access(config_file(), F_OK) != 0 || cman_tool_conf_foreign()) {
-		if (o->debug)
-			(void)cman_tool_fail(
-				"reloading corosync.conf unchanged, because it is maintained "
-				"manually or cluster.conf does not exist");
+static bool qdiskd_has_reloaded(cman_handle_t handle, const void *unused)
+{
+	char reply[CMAN_TOOL_ERROR_LEN];
+
+	(void)handle, (void)unused;
+	return tool_ask(STATUS_SOCKET, "reload-wait", CMAN_TOOL_CONFIRM_MS, reply, sizeof(reply)) >
+		       0 &&
+	       strncmp(reply, "done", strlen("done")) == 0;
+}
+
+static bool conf_is_in_effect(cman_handle_t handle, const void *arg)
+{
+	const struct cman_tool_conf *conf = arg;
+	cman_version_t version;
+
+	if (cman_get_version(handle, &version) < 0 ||
+	    version.cv_config != conf->config.config_version)
+		return false;
+	return conf->has_device ? qdiskd_has_reloaded(handle, NULL)
+				: !cman_tool_service_runs("qdiskd");
+}
+
+static int confirm(cman_handle_t handle, cman_tool_effect_fn in_effect, const void *arg)
+{
+	if (cman_tool_confirm(handle, in_effect, arg, CMAN_TOOL_CONFIRM_MS))
 		return EXIT_SUCCESS;
-	}
-	if (!cman_tool_conf_make(o, &conf))
-		return cman_tool_fail("Not reloading, configuration is not valid");
-	if (o->check == CHECK_FAIL && conf.config.config_version <= running->cv_config)
-		return cman_tool_fail("Not reloading, config version older or equal the running "
-				      "config");
-	*ret_device = conf.has_device ? DEVICE_CONFIGURED : DEVICE_NONE;
-	return cman_tool_conf_install(o, &conf) ? EXIT_SUCCESS : EXIT_FAILURE;
+	(void)cman_tool_fail(
+		"the configuration is loaded, but not yet in effect; load it on the remaining nodes, and then run 'qdisk-tool status'");
+	return CMAN_TOOL_TIMED_OUT;
 }
 
-/* Make the daemons reload their files: corosync on all nodes, qdiskd on this one. */
+/* ---- The operation ---- */
+
+/* The administrator has already edited corosync.conf. */
+static int reload_without_cluster_conf(cman_handle_t handle, const struct cman_tool_options *o,
+				       const cman_version_t *running)
+{
+	if (!reload_corosync(handle, *running) || cman_tool_reload_qdiskd(o) != 0)
+		return EXIT_FAILURE;
+	return cman_tool_service_runs("qdiskd") ? confirm(handle, qdiskd_has_reloaded, NULL)
+						: EXIT_SUCCESS;
+}
+
 static int reload(cman_handle_t handle, const struct cman_tool_options *o,
 		  const cman_version_t *running)
 {
-	cman_version_t wanted = *running;
-	enum device device = DEVICE_UNKNOWN;
+	static struct cman_tool_conf conf; /* large */
 
-	if (regenerate_conf(o, running, &device) != EXIT_SUCCESS)
+	if (access(config_file(), F_OK) != 0)
+		return reload_without_cluster_conf(handle, o, running);
+	if (!check(o, running, &conf) || !cman_tool_conf_install(o, &conf))
 		return EXIT_FAILURE;
-	wanted.cv_config = 0;
-	if (cman_set_version(handle, &wanted) < 0)
-		return cman_tool_fail_errno("can't set version");
-	return update_qdiskd(o, device) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+	if (reload_corosync(handle, *running) && update_qdiskd(handle, o, &conf))
+		return confirm(handle, conf_is_in_effect, &conf);
+
+	/* Only a running daemon can find some mistakes. */
+	if (conf.previous[0]) {
+		cman_tool_conf_restore(&conf);
+		(void)reload_corosync(handle, *running);
+	}
+	return EXIT_FAILURE;
 }
 
 int cman_tool_version(cman_handle_t handle, const struct cman_tool_options *o)

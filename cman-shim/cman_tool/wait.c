@@ -43,3 +43,29 @@ int cman_tool_wait(cman_handle_t handle, const struct cman_tool_options *o)
 {
 	return cman_tool_await(handle, o->wait_quorate, cman_tool_deadline(o));
 }
+
+bool cman_tool_confirm(cman_handle_t handle, cman_tool_effect_fn in_effect, const void *arg,
+		       unsigned limit_ms)
+{
+	const uint64_t end_ms = clock_now_ms() + limit_ms;
+
+	while (!in_effect(handle, arg)) {
+		if (clock_now_ms() >= end_ms)
+			return false;
+		clock_pause(POLL_INTERVAL_MS);
+	}
+	return true;
+}
+
+bool cman_tool_info(cman_handle_t handle, cman_extra_info_t *ret_info)
+{
+	union {
+		cman_extra_info_t info;
+		char with_addresses[4096];
+	} buffer;
+
+	if (cman_get_extra_info(handle, &buffer.info, sizeof(buffer)) < 0)
+		return false;
+	*ret_info = buffer.info;
+	return true;
+}

@@ -14,7 +14,6 @@
 /** Command-line options, and the environment variables that act as options. */
 struct options {
 	const char *config_file; /* path of cluster.conf; NULL if only corosync.conf is used */
-	const char *output;	 /* -o: the corosync.conf to write; NULL to print it */
 	bool foreground, debug, check, quiet; /* -f, -d, -t, -Q */
 	bool dry_run; /* -n: check whether a start would succeed, including the disk */
 	/* With -n, from CURRENT_DISK_VARIABLE: the UUID of the quorum disk that the running daemon uses.

@@ -2,20 +2,13 @@
 /* Implement qdiskd -t: print the result of validation and the matching corosync.conf. */
 #include "print_config.h"
 
-#include <errno.h>
-#include <limits.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "check/config_check.h"
 #include "config/hosts.h"
 #include "daemon.h"
 #include "exit_status.h"
 #include "params/corosync_conf.h"
-#include "system/file.h"
 
 static void complain(const char *text)
 {
@@ -24,41 +17,6 @@ static void complain(const char *text)
 
 /* ---- corosync.conf ---- */
 
-/* Replace the file atomically, or its target if it is a symbolic link. Return 0 or -errno. */
-static int file_write(const char *file, const char *text, size_t length)
-{
-	char path[PATH_MAX];
-	struct stat now = { .st_mode = 0644 };
-
-	if (!realpath(file, path))
-		return errno == ENOENT ? file_replace(file, 0644, FILE_SYNC, text, length) : -errno;
-	if (stat(path, &now) < 0 || !S_ISREG(now.st_mode))
-		return -EINVAL;
-	return file_replace(path, now.st_mode & 0777, FILE_SYNC, text, length);
-}
-
-static int not_written(const struct daemon *d, const char *why)
-{
-	fprintf(stderr, "qdiskd: %s was not written: %s\n", d->options.output, why);
-	return EXIT_CONFIG;
-}
-
-static int corosync_conf_put(const struct daemon *d, const struct corosync_conf *conf)
-{
-	int rc;
-
-	if (!d->options.output) {
-		printf("# corosync.conf, the same on all nodes:\n%s", conf->text);
-		return EXIT_OK;
-	}
-	if (d->findings.errors)
-		return not_written(d, "the configuration has errors; see above");
-	rc = file_write(d->options.output, conf->text, conf->length);
-	if (rc == 0)
-		return EXIT_OK;
-	return not_written(d, rc == -EINVAL ? "it is not a regular file" : strerror(-rc));
-}
-
 /* Output all of corosync.conf if cluster.conf lists the nodes, or else only the quorum section. */
 static int corosync_conf_show(const struct daemon *d)
 {
@@ -66,10 +24,6 @@ static int corosync_conf_show(const struct daemon *d)
 	char error[CONFIG_ERROR_LEN] = "";
 	char lines[512];
 
-	if (d->config.node_count == 0 && d->options.output)
-		return not_written(
-			d, "the configuration has no <clusternodes>, so only the quorum "
-			   "section can be generated; run 'qdiskd -t' without -o to print it");
 	if (d->config.node_count == 0) {
 		(void)qd_corosync_lines(&d->params, lines, sizeof(lines));
 		printf("# lines for corosync.conf, the same on all nodes:\n%s", lines);
@@ -81,7 +35,8 @@ static int corosync_conf_show(const struct daemon *d)
 	}
 	for (uint32_t i = 0; i < conf.remark_count; i++)
 		complain(conf.remark[i]);
-	return corosync_conf_put(d, &conf);
+	printf("# corosync.conf, the same on all nodes:\n%s", conf.text);
+	return EXIT_OK;
 }
 
 /* ---- The report ---- */

@@ -6,7 +6,7 @@
 struct daemon;
 
 /**
- * Implement qdiskd -t: print the effective parameters, and print or write corosync.conf.
+ * Implement qdiskd -t: print the effective parameters and corosync.conf.
  *
  * @return EXIT_OK, or EXIT_CONFIG if corosync.conf cannot be generated or written
  */

@@ -94,11 +94,13 @@ int startup_load_config(struct daemon *d)
 			    "corosync.conf: quorum.device.qdisk is ignored because %s takes "
 			    "precedence",
 			    d->config.file);
+	(void)daemon_params(d, &d->config, &d->params);
+	if (d->options.check && d->options.dry_run && !d->findings.errors)
+		return EXIT_OK; /* only a failure is reported */
 	for (uint32_t i = 0; i < d->config.notice_count; i++) {
 		if (!d->config.notice[i].corosync)
 			startup_log(d, "%s", d->config.notice[i].text);
 	}
-	(void)daemon_params(d, &d->config, &d->params);
 	print_findings(d, d->options.check);
 	return d->findings.errors ? EXIT_CONFIG : EXIT_OK;
 }
@@ -116,8 +118,8 @@ static struct disk_identity_name disk_name(const struct daemon *d)
 /* Return true if this start may go ahead without the disk, because fencing can decide instead. */
 static bool disk_is_optional(const struct daemon *d)
 {
-	return d->params.outage_mode && d->params.node_count == 2 && !d->options.dry_run &&
-	       !d->restarted.coordinated;
+	return d->params.outage_mode && d->params.node_count == 2 && !d->restarted.coordinated &&
+	       (!d->options.dry_run || d->options.check);
 }
 
 static int disk_search(struct daemon *d, struct discover_list *list)
@@ -327,4 +329,15 @@ int startup_without_disk(struct daemon *d, int failure)
 	(void)snprintf(disk->path, sizeof(disk->path), "%s",
 		       name.label[0] ? name.label : name.device);
 	return disk_check(d);
+}
+
+int startup_check_disk(struct daemon *d)
+{
+	int rc;
+
+	if (!d->cs_config.known)
+		(void)snprintf(d->cs_config.cluster, sizeof(d->cs_config.cluster), "%s",
+			       d->config.cluster);
+	rc = startup_open_disk(d);
+	return rc == EXIT_OK ? rc : startup_without_disk(d, rc);
 }

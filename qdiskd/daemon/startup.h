@@ -31,4 +31,7 @@ void startup_record_disk_identity(struct daemon *d);
 __attribute__((format(printf, 3, 4))) int startup_fail(struct daemon *d, int status,
 						       const char *format, ...);
 
+/** Implement "qdiskd -t -n": return the exit status with which the quorum disk would make a start fail. */
+int startup_check_disk(struct daemon *d);
+
 #endif

@@ -134,7 +134,7 @@ cluster_conf() {	# SERVICE_NODE
 	for n in $(all_nodes); do
 		cluster_conf_print | node_exec "$n" sh -c 'umask 077; cat > /etc/cluster/cluster.conf; rm -f /etc/corosync/corosync.conf'
 		node_exec "$n" install -m 400 "$RIG_ST/authkey" /etc/corosync/authkey
-		node_exec "$n" qdiskd -t -o /etc/corosync/corosync.conf > /dev/null
+		node_exec "$n" sh -c 'qdiskd -t > /etc/corosync/corosync.conf'
 		node_spawn "$n" "$RIG_DIR/systemctl_stand_in" restart corosync
 	done
 	await 90 nodes_quorate "$(all_members)"

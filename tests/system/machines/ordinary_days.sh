@@ -64,7 +64,7 @@ configure() {
 	done
 	transcript 1 mkqdisk -y --overwrite -c /dev/quorum -l alpha | grep -v Initializing &&
 	for n in 1 2; do
-		transcript "$n" qdiskd -t -o /etc/corosync/corosync.conf &&
+		transcript "$n" sh -c 'qdiskd -t > /etc/corosync/corosync.conf' &&
 			transcript "$n" systemctl enable --now corosync || return 1
 	done
 	for n in 1 2; do transcript "$n" systemctl enable --now qdiskd || return 1; done

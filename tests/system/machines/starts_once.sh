@@ -54,7 +54,7 @@ starts() {
 	machine 1 sh -ec 'printf "192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts
 		cat > /etc/cluster/cluster.conf
 		mkqdisk -y -c /dev/quorum -l alpha
-		qdiskd -t -o /etc/corosync/corosync.conf
+		qdiskd -t > /etc/corosync/corosync.conf
 		systemctl start corosync qdiskd' <<-'END'
 		<cluster name="alpha" config_version="1">
 		  <totem token="3000" consensus="3600" secauth="off"/>

@@ -39,7 +39,7 @@ vm_begin() { rm -rf "$lab" && mkdir -p "$lab" && debian_on "$lab" 1; }
 node_configure() {
 	machine "$1" sh -c 'printf "127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts
 		mkdir -p /etc/cluster; echo "$1" > /etc/cluster/cluster.conf
-		qdiskd -t -o /etc/corosync/corosync.conf; grep -q "name: n2" /etc/corosync/corosync.conf' sh \
+		qdiskd -t > /etc/corosync/corosync.conf; grep -q "name: n2" /etc/corosync/corosync.conf' sh \
 		"$(sed -e 's/21000/30000/; /heuristic\|<logging/d; s/ interval=.*fence="none"//' -e "$2" tests/system/vm/cluster.conf)"
 }
 # Use the example in qdisk-storage(7).

@@ -60,8 +60,11 @@ version_reload_reaches_corosync_everywhere_and_qdiskd_here() {
 	local n before
 	before=$(log_count 1 "configuration reloaded")
 	for n in 1 2; do sed -i 's/config_version: 7/config_version: 8/' "$RIG_ST/n$n/corosync.conf"; done
-	tool 1 version -r -S
-	result_is 0 "" ""
+	tool 1 version -r
+	[ "$code" = 1 ]
+	[[ $err == *"corosync.conf was not written by cman_tool"* ]]
+	tool_shows 1 "6.2.0 config 7" version
+	node_exec 1 env COROSYNC_CLUSTER_CONFIG_FILE=/nonexistent "$RIG_BUILD/cman_tool" version -r -S
 	for n in 1 2; do await 15 tool_shows $n "6.2.0 config 8" version; done
 	await 15 log_grown 1 "configuration reloaded" "$before"
 	agree 1 2
@@ -105,20 +108,20 @@ debug_switches_corosyncs_log() {
 	cmap_is 1 logging.debug off
 }
 
-kill_of_unknown_node_warns_and_exits_0() {
-	tool 1 kill -n nobody
-	result_is 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
+kill_with_an_unknown_node_kills_none() {
+	tool 1 kill -n n2 -n nobody
+	result_is 1 "" "cman_tool: Can't kill node nobody : No such file or directory"
+	steadily 1 runs 2 corosync
 }
 kill_ends_the_victims_corosync() {
 	cluster_restore
-	tool 1 kill -n nobody -n n2
-	result_is 0 "" "cman_tool: Can't kill node nobody : No such file or directory"
+	tool 1 kill -n n2
+	result_is 0 "" ""
+	tool_shows 1 "X " nodes -F type -n n2
 	await 30 service_ended corosync 2
 	grep -q "Killed by node 1 : we were killed by cman_tool or other application" "$RIG_ST/n2/corosync.log"
 	tool 1 kill -n n2
-	await $((3 * RIG_MEMBERSHIP_S)) tool_shows 1 "X " nodes -F type -n n2
-	tool 1 kill -n n2
-	result_is 0 "" "cman_tool: kill node failed: Invalid argument"
+	result_is 0 "" ""
 	cluster_restore
 }
 
@@ -145,6 +148,25 @@ leave_fails_while_a_client_vetoes_it() {
 	node_has_left 2
 	await 30 block_state 2 None
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1
+}
+vetoed_leave_of_the_last_node_keeps_its_quorum() {
+	local since
+	cluster_restore
+	tool 1 leave -w
+	node_has_left 1
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 2
+	client last 2
+	works last "0 init"
+	works last "0 notify x"
+	works last "0 answer 0"
+	since=$(rig_now)
+	tool 2 leave &
+	await_event last 0 "event 0 TRY_SHUTDOWN 0"
+	wait $!
+	grep -q "Device or resource busy" "$RIG_ST/tool.err"
+	agree 2
+	never_lost_quorum 2 "$since"
+	works last "0 finish"
 }
 leave_also_stops_qdiskd() {
 	local since
@@ -176,10 +198,10 @@ for name in nothing_works_without_corosync services_command_names_its_replacemen
 	wait_ends_when_corosync_dies wait_for_quorum_ends_with_quorum version_shows_protocol_and_configuration \
 	version_reload_reaches_corosync_everywhere_and_qdiskd_here votes_are_set_by_name_and_here \
 	invalid_vote_changes_are_rejected expected_votes_are_set_and_refused debug_switches_corosyncs_log \
-	kill_of_unknown_node_warns_and_exits_0 leave_fails_while_a_client_vetoes_it \
-	leave_also_stops_qdiskd; do
+	kill_with_an_unknown_node_kills_none leave_fails_while_a_client_vetoes_it \
+	vetoed_leave_of_the_last_node_keeps_its_quorum leave_also_stops_qdiskd; do
 	scenario $name
 done
 scenario_long leave_remove_warns_that_expected_votes_are_unchanged
-scenario_long kill_ends_the_victims_corosync
+scenario kill_ends_the_victims_corosync
 libcman_done

@@ -65,6 +65,10 @@ join_as_the_service_script_does() {
 	tool 1 -t 1 -q join -P -n n1
 	[ "$code" = 2 ] # alone, the node has only one of three votes
 	[[ $err == *"Timed-out waiting for cluster" ]]
+	tool 1 expected -e 1 # the disk does not vote, because node 2 has never used it
+	[ "$code" = 1 ]
+	[[ $err == *"always expects"*"qdisk-tool fence-ack --all"* ]]
+	tool_has 1 "Expected votes: 3"
 	# shellcheck disable=SC2086	# a list of words
 	tool 2 $join -DWARN
 	[ "$code" = 0 ]
@@ -124,6 +128,19 @@ join_options_override_cluster_conf() {
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 }
 
+# reload_is_refused SED TEXT: with this mistake in cluster.conf, node 1 must keep its configuration.
+reload_is_refused() {
+	local good generated
+	good=$(< "$RIG_ST/n1/cluster.conf") generated=$(node_exec 1 cksum /etc/corosync/corosync.conf)
+	edit 1 "$1"
+	tool 1 version -r
+	[ "$code" = 1 ]
+	[[ $err == *"$2"* ]]
+	tool_shows 1 "6.2.0 config 1" version
+	[ "$(node_exec 1 cksum /etc/corosync/corosync.conf)" = "$generated" ]
+	file_replace "$RIG_ST/n1/cluster.conf" <<< "$good"
+}
+
 # Install a new version on one node after the other.
 version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 	local n since
@@ -137,6 +154,9 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 	tool 1 version -r
 	[[ $err == *"cman_tool: Not reloading, configuration is not valid" ]]
 	edit 1 's/config_version="two"/config_version="2"/'
+	reload_is_refused 's/label="rig"/label="typo"/' "no device has the label 'typo'"
+	reload_is_refused 's/<cman /&port="6809" /' "cannot change mcastport"
+	reload_is_refused 's|<quorumd |&watchdog="/dev/none" |' "watchdog /dev/none"
 	for n in 1 2; do
 		tool $n version -r
 		[ "$code" = 0 ]
@@ -149,6 +169,19 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 	never_lost_quorum 1 2 "$since"
 }
 node_logged() { node_exec "$1" grep -qF "$2" /var/log/cluster/qdiskd.log; }
+
+reload_that_needs_the_other_node_is_reported_as_pending() {
+	local n
+	for n in 1 2; do edit $n 's/config_version="2"/config_version="3"/'; done
+	edit 1 's/<quorumd /&cman_label="other" /'
+	tool 1 version -r
+	[ "$code" = 2 ]
+	edit 2 's/<quorumd /&cman_label="other" /'
+	tool 2 version -r
+	[ "$code" = 0 ]
+	await $((3 * RIG_MASTER_S)) agree 1 2
+	tool_shows 2 "0 " nodes -F id -n other
+}
 
 leave_of_all_leaves_nothing() {
 	local n
@@ -202,12 +235,23 @@ join_and_leave_use_systemd_if_it_is_running() {
 	refute runs 1 qdiskd
 	node_exec 1 rm -r /run/systemd/system
 }
-join_reports_that_qdiskd_failed_to_start() {
+# The wrong label is found in advance, and the missing watchdog only when qdiskd starts.
+failed_join_changes_nothing_and_can_be_repeated() {
+	node_exec 1 sh -c 'echo "# mine" > /etc/corosync/corosync.conf'
 	edit 1 's/label="rig"/label="nowhere"/'
-	# shellcheck disable=SC2086	# a list of words
-	tool 1 $join
+	tool 1 join -P
 	[ "$code" = 1 ]
-	[[ $err == *"qdiskd: "*nowhere*"cman_tool: cannot start qdiskd: see the messages above, or its log" ]]
+	[[ $err == *"qdiskd: "*nowhere*"cman_tool: Not joining, configuration is not valid" ]]
+	edit 1 's|label="nowhere"|label="rig" watchdog="/dev/none"|'
+	tool 1 join -P
+	[ "$code" = 1 ]
+	[[ $err == *"/dev/none"*"cman_tool: cannot start qdiskd: see the messages above, or its log" ]]
+	refute runs 1 corosync
+	[ "$(node_exec 1 cat /etc/corosync/corosync.conf)" = "# mine" ]
+	edit 1 's| watchdog="/dev/none"||'
+	tool 1 join -P
+	[ "$code" = 0 ]
+	runs 1 qdiskd
 	tool 1 leave -w
 	result_is 0 "" ""
 }
@@ -250,9 +294,10 @@ nodes_bare
 for name in join_without_a_valid_configuration_changes_nothing join_of_a_node_that_is_not_configured_is_refused \
 	join_without_key_explains_how_to_create_it join_as_the_service_script_does join_of_an_active_node_is_refused \
 	join_keeps_the_administrators_file join_options_override_cluster_conf \
-	version_reload_takes_cluster_conf_into_corosync_and_qdiskd leave_of_all_leaves_nothing \
+	version_reload_takes_cluster_conf_into_corosync_and_qdiskd \
+	reload_that_needs_the_other_node_is_reported_as_pending leave_of_all_leaves_nothing \
 	join_does_not_keep_output_pipe_of_caller_open join_runs_no_program_from_current_directory \
-	join_and_leave_use_systemd_if_it_is_running join_reports_that_qdiskd_failed_to_start \
+	join_and_leave_use_systemd_if_it_is_running failed_join_changes_nothing_and_can_be_repeated \
 	ids_beyond_64_join_without_a_quorum_disk; do
 	scenario $name
 done

@@ -128,16 +128,6 @@ heuristics_and_votes_change_without_downtime() {
 	await $((3 * RIG_MASTER_S)) agree 1 2 3
 	never_lost_quorum 1 2 3 "$since"
 }
-# cman_tool accepts this configuration, but qdiskd rejects it.
-version_reload_reports_rejection_by_qdiskd() {
-	cluster_conf 8 "1 2 3" "$(quorumd 'votes="2" watchdog="/dev/none"' "$true_")"
-	tool 1 version -r
-	[ "$code" = 1 ]
-	[[ $err == "qdisk-tool: reload: refused: "*"watchdog /dev/none: No such file"* ]]
-	cluster_conf 8 "1 2 3" "$(quorumd 'votes="2"' "$true_")"
-	qdiskd_signal 1 HUP
-	await 15 agree 1 2 3
-}
 # Tests each attribute in the manual page's table, with the log line that it causes.
 attribute_changes_are_applied_or_rejected_as_documented() {
 	local since attribute
@@ -218,7 +208,7 @@ nodes_bare
 for name in two_nodes_join_without_a_quorum_disk quorum_disk_is_added_without_downtime \
 	node_with_the_old_version_comes_back totem_config_version_is_used_until_file_is_regenerated \
 	node_is_added_without_downtime heuristics_and_votes_change_without_downtime \
-	version_reload_reports_rejection_by_qdiskd attribute_changes_are_applied_or_rejected_as_documented \
+	attribute_changes_are_applied_or_rejected_as_documented \
 	timings_change_without_downtime node_is_removed_without_downtime \
 	quorum_disk_is_removed_without_downtime; do
 	scenario $name

@@ -409,8 +409,8 @@ probe nodevice
 
 same wait_returns_for_a_member "$(result_of cman_tool wait)" "0 |"
 same wait_for_quorum_times_out "$(result_of cman_tool wait -q -t 1)" "2 |Timed-out waiting for cluster"
-same kill_of_unknown_node_is_reported_but_exits_0 "$(result_of cman_tool kill -n n9)" \
-	"0 |cman_tool: Can't kill node n9 : No such file or directory"
+same kill_of_unknown_node_is_refused "$(result_of cman_tool kill -n n9)" \
+	"1 |cman_tool: Can't kill node n9 : No such file or directory"
 same votes_of_unknown_node_are_refused "$(result_of cman_tool votes -n n9 -v 1)" \
 	"1 |cman_tool: can't set votes: No such file or directory"
 

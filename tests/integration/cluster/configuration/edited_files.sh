@@ -22,27 +22,23 @@ all_run() {
 }
 token_is() { [ "$(node_exec "$1" corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$2" ]; }
 
-# judged FILE ARGUMENT...: run "qdiskd -t" on node 1, where corosync runs with a token of 3000 ms.
-judged() { node_exec 1 timeout 20 "$RIG_BUILD/qdiskd" -t -c "$RIG_ST/$1" "${@:2}" > "$RIG_ST/judged" 2>&1; }
+# judged FILE: run "qdiskd -t" on node 1, where corosync runs with a token of 3000 ms.
+judged() { node_exec 1 timeout 20 "$RIG_BUILD/qdiskd" -t -c "$RIG_ST/$1" > "$RIG_ST/judged" 2>&1; }
 
 config_test_validates_new_file_instead_of_running_values() {
 	local code=0
 	sed 's/token="3000"/token="5000"/' "$RIG_ST/n1/cluster.conf" > "$RIG_ST/next.conf"
-	echo old > "$RIG_ST/next"
-	judged next.conf -o "$RIG_ST/next" || { diag "$(cat "$RIG_ST/judged")"; return 1; }
-	grep -q '^	token: 5000$' "$RIG_ST/next"
-	grep -q 'quorum {' "$RIG_ST/next"
+	judged next.conf || { diag "$(cat "$RIG_ST/judged")"; return 1; }
+	grep -q '^	token: 5000$' "$RIG_ST/judged"
+	grep -q 'quorum {' "$RIG_ST/judged"
 	sed 's/<quorumd /&votes="many" /' "$RIG_ST/next.conf" > "$RIG_ST/bad.conf"
-	cp "$RIG_ST/next" "$RIG_ST/before"
-	judged bad.conf -o "$RIG_ST/next" || code=$?
+	judged bad.conf || code=$?
 	[ "$code" = 78 ]
 	# This file parses correctly but violates the timing constraints.
 	sed 's/<quorumd /&tko="3" interval="20" /' "$RIG_ST/generate.conf" > "$RIG_ST/bad.conf"
 	code=0
-	judged bad.conf -o "$RIG_ST/next" || code=$?
+	judged bad.conf || code=$?
 	[ "$code" = 78 ]
-	cmp "$RIG_ST/before" "$RIG_ST/next"
-	[ "$(find "$RIG_ST" -maxdepth 1 -name 'next*' | wc -l)" = 2 ] # no temporary file is left
 }
 
 # A rejected configuration is reported to the caller of the reload, and remains in the status.
