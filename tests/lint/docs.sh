@@ -233,6 +233,8 @@ example() { sed -n "/^ *<cluster /,/^ *<\/cluster>/p" "$1"; }
 examples() {
 	example man/qdisk.5 >"$dir/qdisk.conf"
 	check qdisk_5_example_is_valid judge "$dir/qdisk.conf"
+	example man/qdisk-setup.7 >"$dir/guide.conf"
+	check qdisk_setup_7_example_is_valid judge "$dir/guide.conf"
 	example man/cluster.conf.5 >"$dir/cluster.conf"
 	check cluster_conf_5_example_is_valid judge "$dir/cluster.conf"
 	quorumds man/qdisk-heuristics.7 "$dir/heuristics"

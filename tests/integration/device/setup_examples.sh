@@ -4,8 +4,7 @@
 # Tests the section "EXAMPLE CONFIGURATIONS" of qdisk-setup(7). Needs root and loop devices.
 #
 # The real corosync and qdiskd validate the corosync.conf of each example, and the real fence agents
-# the names of its parameters. The commands of the example from CMAN are run too, with systemctl and pcs
-# emulated. No node is fenced.
+# the names of its parameters. No node is fenced.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
@@ -17,21 +16,9 @@ wrapper=() # the command, if any, through which mkqdisk and qdiskd are run
 first_example="Two servers with BMCs"
 conf=$tmp/n1/etc/corosync/corosync.conf
 
-# ---- Running the commands of the page; see page.inc ----
+# ---- Reading the page ----
 
-diag() { echo "$*"; }
-RIG_ST=$tmp
-page_nodes() { echo 1; }
 page_adapt() { sed -E "s,192\.0\.2\.,10.99.0.,g; s,/mnt/nas/,$tmp/," <<< "$1"; }
-page_exec() { node "$@"; }
-page_run_command() {
-	local args
-	read -ra args < <(page_adapt "$2")
-	case $2 in
-	'pcs stonith create fence fence_qdisk op monitor interval=60s') ;;
-	*) node 1 "${args[@]}" <<< yes ;;
-	esac
-}
 
 # shown SECTION FIRST [LAST]: print the lines of the example from the pattern FIRST to the pattern
 # LAST, or to the end of the block. Fail if there are none.
@@ -49,7 +36,7 @@ shown_or_first() { shown "$@" || shown "$first_example" "${@:2}"; }
 
 shown_corosync_conf() {
 	local name
-	for name in totem logging nodelist libcman quorum; do
+	for name in totem logging nodelist quorum; do
 		shown_or_first "$1" "$name {" '}'
 	done
 }
@@ -105,16 +92,7 @@ nas_example() {
 	example "$1" "$tmp/alpha.qdisk"
 }
 
-cman_example() {
-	fixture_reset
-	mkdir -p "$tmp/n1/etc/cluster"
-	printf '10.99.0.%s n%s\n' 1 1 2 2 > "$tmp/n1/etc/hosts"
-	shown "$1" '<cluster ' > "$tmp/n1/etc/cluster/cluster.conf" &&
-		node 1 corosync-keygen && node 1 mkqdisk -y -c "$dev" -l alpha && page_follow 1 qdisk-setup.7 "$1" &&
-		diff <(shown_corosync_conf "$1" | words) <(words < "$conf") && daemons_accept
-}
-
-plan 4
+plan 3
 loop 72K 512
 check example_with_bmcs_is_valid example "$first_example" "$dev"
 check example_with_storage_fencing_is_valid example "Virtual machines with storage fencing" "$dev"
@@ -123,4 +101,3 @@ if quietly dd if=/dev/zero of="$tmp/direct" count=1 oflag=direct && ! grep -q __
 else
 	skip example_with_nas_is_valid "needs direct I/O in $tmp, and a build without sanitizers"
 fi
-check example_from_cman_is_generated_and_valid cman_example "A cluster migrated from CMAN"

@@ -28,7 +28,7 @@ root_keep() {
 	local dir=$PWD/build/machines
 	mkdir -p "$dir"
 	declare -f root_make | cmp -s - "$dir/$1.made" || {
-		rm -rf "${dir:?}/$1" "$dir/$1".{new,tools,managers,ansible,kernel}
+		rm -rf "${dir:?}/$1" "$dir/$1".{new,tools,managers,ansible,kernel,web}
 		root_make "$1" "$dir/$1.new" > "$dir/$1.log" 2>&1 || { tail "$dir/$1.log" >&2; return 1; }
 		mv "$dir/$1.new" "$dir/$1"
 		declare -f root_make > "$dir/$1.made"
