@@ -273,7 +273,7 @@ static void health_check(const struct cib *cib, struct check_report *report)
 	if (!cib->has_health_agent)
 		check_add_finding(
 			report, QD_SEV_WARNING, "health-agent",
-			"pcs resource create qdisk-health ocf:qdisk:health op monitor interval=2s clone --wait",
+			"pcs resource create qdisk-health ocf:qdisk:health op monitor interval=2s clone",
 			"Pacemaker has no enabled clone of ocf:qdisk:health, so %s; see ocf_qdisk_health(7)",
 			cib->has_health_rule
 				? "the rules for qdisk-health can keep services from starting"
