@@ -23,35 +23,59 @@ static bool same_line(const char *before, const char *after, const char *key)
 	return strncmp(a, b, strcspn(a, "\n") + 1) == 0;
 }
 
-/* Corosync ignores a change of these keys until it is restarted. */
+/*
+ * Corosync ignores a change of these keys until it is restarted. The exception is the cipher, whose
+ * change would separate this node from those that still have the previous file.
+ */
 static bool corosync_can_reload(const struct cman_tool_conf *conf)
 {
 	static const char *const keys[] = { "\tcluster_name", "\ttransport", "\tmcastport",
-					    "\tnetmtu" };
+					    "\tnetmtu", "\tcrypto_cipher" };
 
-	for (size_t i = 0; conf->previous[0] && i < sizeof(keys) / sizeof(keys[0]); i++) {
+	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		if (!same_line(conf->previous, conf->corosync.text, keys[i]))
 			return !cman_tool_fail(
-				"Not reloading, corosync cannot change %s while it runs; let all nodes leave, and then join again",
+				"Not reloading, a running cluster cannot change %s; let all nodes leave, and then join again",
 				keys[i] + 1);
 	}
 	return true;
 }
 
+/* Corosync would drop its links to a member whose ID is no longer listed, and so split the cluster. */
+static bool keeps_members(cman_handle_t handle, const struct qd_config *config)
+{
+	static cman_node_t node[2 * QD_NODE_MAX]; /* the listed nodes, and former ones */
+	int count;
+
+	if (cman_get_nodes(handle, sizeof(node) / sizeof(node[0]), &count, node) < 0)
+		return !cman_tool_fail_errno("cman_get_nodes failed");
+	for (const cman_node_t *n = node; n < node + count; n++) {
+		if (n->cn_member && n->cn_nodeid != 0 &&
+		    !qd_config_node_of(config, (uint32_t)n->cn_nodeid))
+			return !cman_tool_fail(
+				"Not reloading, %s is a member, but its node ID %d is not in cluster.conf; let that node leave first",
+				n->cn_name, n->cn_nodeid);
+	}
+	return true;
+}
+
 /* Read the new configuration. Return false, after printing the reason, if it must not be loaded. */
-static bool check(const struct cman_tool_options *o, const cman_version_t *running,
-		  struct cman_tool_conf *ret_conf)
+static bool check(cman_handle_t handle, const struct cman_tool_options *o,
+		  const cman_version_t *running, struct cman_tool_conf *ret_conf)
 {
 	if (cman_tool_conf_foreign())
 		return !cman_tool_fail(
-			"Not reloading, corosync.conf was not written by cman_tool; move it away to have it generated, or edit it and run 'corosync-cfgtool -R' and 'qdisk-tool reload'");
+			"Not reloading, corosync.conf was not written by cman_tool; leave and join again to have it generated, or edit it and run 'corosync-cfgtool -R' and 'qdisk-tool reload'");
 	if (!cman_tool_conf_make(o, ret_conf) ||
 	    (ret_conf->has_device && !cman_tool_disk_is_usable(o)))
 		return !cman_tool_fail("Not reloading, configuration is not valid");
 	if (o->check == CHECK_FAIL && ret_conf->config.config_version <= running->cv_config)
 		return !cman_tool_fail(
 			"Not reloading, config version older or equal the running config");
-	return corosync_can_reload(ret_conf);
+	if (!ret_conf->previous[0])
+		return !cman_tool_fail(
+			"Not reloading, the previous corosync.conf cannot be read; restore it, or leave and join again");
+	return corosync_can_reload(ret_conf) && keeps_members(handle, &ret_conf->config);
 }
 
 /* ---- The change ---- */
@@ -60,8 +84,12 @@ static bool check(const struct cman_tool_options *o, const cman_version_t *runni
 static bool reload_corosync(cman_handle_t handle, cman_version_t version)
 {
 	version.cv_config = 0;
-	return cman_set_version(handle, &version) == 0 ||
-	       !cman_tool_fail_errno("can't set version");
+	if (cman_set_version(handle, &version) == 0)
+		return true;
+	if (errno == ENOENT)
+		return !cman_tool_fail(
+			"can't set version: corosync has refused the reload; see its log");
+	return !cman_tool_fail_errno("can't set version");
 }
 
 /*
@@ -130,16 +158,14 @@ static int reload(cman_handle_t handle, const struct cman_tool_options *o,
 
 	if (access(config_file(), F_OK) != 0)
 		return reload_without_cluster_conf(handle, o, running);
-	if (!check(o, running, &conf) || !cman_tool_conf_install(o, &conf))
+	if (!check(handle, o, running, &conf) || !cman_tool_conf_install(o, &conf))
 		return EXIT_FAILURE;
 	if (reload_corosync(handle, *running) && update_qdiskd(handle, o, &conf))
 		return confirm(handle, conf_is_in_effect, &conf);
 
 	/* Only a running daemon can find some mistakes. */
-	if (conf.previous[0]) {
-		cman_tool_conf_restore(&conf);
-		(void)reload_corosync(handle, *running);
-	}
+	cman_tool_conf_restore(&conf);
+	(void)reload_corosync(handle, *running);
 	return EXIT_FAILURE;
 }
 

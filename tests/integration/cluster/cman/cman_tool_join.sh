@@ -156,6 +156,16 @@ version_reload_takes_cluster_conf_into_corosync_and_qdiskd() {
 	edit 1 's/config_version="two"/config_version="2"/'
 	reload_is_refused 's/label="rig"/label="typo"/' "no device has the label 'typo'"
 	reload_is_refused 's/<cman /&port="6809" /' "cannot change mcastport"
+	reload_is_refused 's/cluster name="rig"/cluster name="rig2"/' "Not reloading"
+	reload_is_refused 's/nodeid="2"/nodeid="3"/' "n2 is a member, but its node ID 2"
+	reload_is_refused "s/name=\"n2\"/name=\"$RIG_NET.22\"/" "corosync has refused the reload"
+	node_exec 1 corosync-keygen -k /run/key > /dev/null
+	reload_is_refused 's|<totem |&keyfile="/run/key" |' "cannot change crypto_cipher"
+	node_exec 1 mv /etc/corosync/corosync.conf{,.away}
+	tool 1 version -r
+	[ "$code" = 1 ]
+	[[ $err == *"the previous corosync.conf cannot be read"* ]]
+	node_exec 1 mv /etc/corosync/corosync.conf{.away,}
 	reload_is_refused 's|<quorumd |&watchdog="/dev/none" |' "watchdog /dev/none"
 	for n in 1 2; do
 		tool $n version -r
