@@ -8,7 +8,7 @@
 #define ACTION_LEN 32u
 
 /* The names under which fence agents take a plug, and the address of a device. */
-#define PLUG_KEYS    "plug port domain uuid"
+#define PLUG_KEYS    "plug port domain"
 #define ADDRESS_KEYS "ip ipaddr hostname"
 
 const char *agent_args_next(const char *line)
@@ -95,13 +95,18 @@ bool agent_args_same_plug(const char *a, const char *b)
 {
 	static const char ignored[] = PLUG_KEYS
 		" " ADDRESS_KEYS
-		" action option nodename delay login username passwd password passwd_script password_script";
+		" uuid action option nodename login username passwd password passwd_script password_script"
+		" delay power_wait power_timeout login_timeout shell_timeout lanplus";
 	char value[2];
 
+	/* Current agents ignore "uuid", so it must not hide a plug. */
+	const char *plug = agent_args_get(a, PLUG_KEYS, value, sizeof(value)) ? PLUG_KEYS : "uuid";
+
 	/* Without a plug or an address, an agent finds the node by its name. */
-	if (!agent_args_get(a, PLUG_KEYS " " ADDRESS_KEYS, value, sizeof(value)))
+	if (!agent_args_get(a, PLUG_KEYS " uuid " ADDRESS_KEYS, value, sizeof(value)))
 		return false;
-	if (!same_value(a, b, PLUG_KEYS) || !same_value(a, b, ADDRESS_KEYS))
+	if (!same_value(a, b, PLUG_KEYS) || !same_value(a, b, plug) ||
+	    !same_value(a, b, ADDRESS_KEYS))
 		return false;
 	return has_target_lines_of(a, b, ignored) && has_target_lines_of(b, a, ignored);
 }

@@ -279,10 +279,32 @@ TEST(two_nodes_with_the_same_plug_draw_a_warning)
 	assert_true(share_a_plug("name='a' port='1'", "name='a' plug='1' delay='5'"));
 	assert_noticed("gives node n2 the same plug or BMC as node n1");
 	assert_true(share_a_plug("name='a'", "name='copy'"));
+	assert_true(share_a_plug("name='a' power_wait='4' lanplus='1'", "name='a'"));
+	assert_true(share_a_plug("name='a' port='1' uuid='1'", "name='a' port='1' uuid='2'"));
+	assert_false(share_a_plug("name='a' uuid='1'", "name='a' uuid='2'"));
 	assert_false(share_a_plug("name='a' port='1'", "name='a' port='2'"));
 	assert_false(share_a_plug("name='a' port='1'", "name='b' port='1'"));
 	assert_false(share_a_plug("name='a' port='1'", "name='a' port='1' switch='2'"));
 	assert_false(share_a_plug("name='keys'", "name='keys'"));
+}
+
+TEST(plug_of_a_backup_method_is_compared_too)
+{
+	assert_true(share_a_plug("name='b'/></method><method name='backup'><device name='a'",
+				 "name='a'"));
+}
+
+TEST(omitted_mistake_makes_the_summary_a_warning)
+{
+	char inside[1024] = "<fence_daemon";
+	size_t used = strlen(inside);
+
+	for (unsigned i = 0; i < QD_NOTICES_MAX; i++)
+		used += (size_t)snprintf(inside + used, sizeof(inside) - used, " x%u=''", i);
+	(void)snprintf(inside + used, sizeof(inside) - used, "/><heuristic/>");
+	is(parse_inside(inside), 0);
+	assert_noticed(": further notices were omitted");
+	assert_true(config.notice[QD_NOTICES_MAX - 1].mistake);
 }
 
 TEST(excess_notices_are_replaced_by_a_summary)

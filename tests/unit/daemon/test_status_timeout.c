@@ -53,3 +53,4 @@ CASE(liveness_ack_averts_the_reset, without_disk, state.params.self_fence_on_tim
 CASE(disk_outage_averts_the_reset, without_disk, state.params.self_fence_on_timeout = true,
      state.cs.disk_failed = 3, EXPECT(1, SELF_FENCE), state.liveness.disk_outage = true,
      EXPECT(1, NONE))
+CASE(node_without_quorum_threatens_no_peer, setup, state.cs.quorate = false, EXPECT(2, NONE))
