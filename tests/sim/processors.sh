@@ -12,14 +12,14 @@ build=$(readlink -f "${BUILD:-build}")
 declare -A gcc=([s390x]=s390x-linux-gnu [arm64]=aarch64-linux-gnu [ppc64el]=powerpc64le-linux-gnu)
 declare -A qemu=([s390x]=s390x [arm64]=aarch64 [ppc64el]=ppc64le)
 
-# libraries PROCESSOR DIRECTORY: download and unpack Debian's zlib, cmocka and OpenSSL headers for
+# libraries PROCESSOR DIRECTORY: download and unpack Debian's zlib and cmocka for
 # PROCESSOR, without adding that architecture to this machine's apt configuration.
 libraries() {
 	local apt="apt-get -qq -o APT::Architecture=$1 -o Dir::State::Lists=$2/lists -o Dir::Cache=$2/cache
 		-o Dir::State::status=/dev/null -o Acquire::Languages=none"
 	mkdir -p "$2"/{lists,cache/archives}/partial
 	# shellcheck disable=SC2086	# a list of words
-	(cd "$2" && $apt update && $apt download zlib1g zlib1g-dev libcmocka0 libcmocka-dev libssl-dev) > "$2/apt.log" 2>&1 &&
+	(cd "$2" && $apt update && $apt download zlib1g zlib1g-dev libcmocka0 libcmocka-dev) > "$2/apt.log" 2>&1 &&
 		for package in "$2"/*.deb; do dpkg-deb -x "$package" "$2" || return; done
 }
 

@@ -20,13 +20,12 @@ fi
 
 # Offer only the headers of the other libraries. With all of /usr/include, the compiler would also
 # find the glibc and kernel headers that RHEL lacks.
-mkdir -p "$dir/include/multiarch"
-ln -sf /usr/include/{blkid,corosync,json-c,libaio.h,openssl,qb,unicode,zconf.h,zlib.h} "$dir/include"
-ln -sf /usr/include/x86_64-linux-gnu/openssl "$dir/include/multiarch"
+mkdir -p "$dir/include"
+ln -sf /usr/include/{blkid,corosync,json-c,libaio.h,qb,unicode,zconf.h,zlib.h} "$dir/include"
 
 # The other libraries need this machine's newer glibc, so their undefined symbols are allowed.
 make -s -j "$(nproc)" B=build/el9 WERROR=1 CC="$dir/tools/bin/x86_64-conda-linux-gnu-gcc --sysroot=$sysroot" \
-	CFLAGS="-O0 -U_FORTIFY_SOURCE" CPPFLAGS="-idirafter $dir/include -idirafter $dir/include/multiarch" \
+	CFLAGS="-O0 -U_FORTIFY_SOURCE" CPPFLAGS="-idirafter $dir/include" \
 	LDFLAGS="-L$sysroot/lib64 -L$sysroot/usr/lib64 -L/usr/lib/x86_64-linux-gnu -Wl,--allow-shlib-undefined" \
 	all > /dev/null
 echo "The programs build with gcc 11 and glibc 2.34."
