@@ -10,7 +10,8 @@
 #define KILL_LIMIT_MS 300000u
 
 /*
- * Find a node by name. Return 0, or -1 with errno set. Here ENOENT refers to the named node, not to
+ * Find a node by name; the empty name selects the local node.
+ * Return 0, or -1 with errno set. Here ENOENT refers to the named node, not to
  * the local one, so callers print it with strerror() instead of cman_tool_error_text(), as CMAN
  * did.
  */
@@ -35,12 +36,18 @@ static bool has_left(cman_handle_t handle, const void *name)
 /* Killing a node that has already left is a success, because fence scripts rely on that. */
 int cman_tool_kill(cman_handle_t handle, const struct cman_tool_options *o)
 {
-	cman_node_t node[CMAN_TOOL_NAMES_MAX];
+	cman_node_t self, node[CMAN_TOOL_NAMES_MAX];
 
+	if (find_node(handle, "", &self) < 0)
+		return cman_tool_fail_errno("kill node failed");
 	for (unsigned i = 0; i < o->name_count; i++) {
 		if (find_node(handle, o->names[i], &node[i]) < 0)
 			return cman_tool_fail("Can't kill node %s : %s", o->names[i],
 					      strerror(errno));
+		if (o->name_count > 1 && node[i].cn_nodeid == self.cn_nodeid)
+			return cman_tool_fail(
+				"%s is this node; kill the other nodes first, with a separate command",
+				o->names[i]);
 	}
 	for (unsigned i = 0; i < o->name_count; i++) {
 		if (node[i].cn_member && cman_kill_node(handle, node[i].cn_nodeid) < 0)
@@ -70,7 +77,6 @@ int cman_tool_votes(cman_handle_t handle, const struct cman_tool_options *o)
 	cman_node_extra_t wanted = { .cnx_votes = o->votes };
 	cman_node_t node;
 
-	/* The empty name selects the local node. */
 	if (find_node(handle, o->name_count ? o->names[0] : "", &node) < 0)
 		return cman_tool_fail("can't set votes: %s", strerror(errno));
 	if (cman_set_votes(handle, o->votes, node.cn_nodeid) < 0)

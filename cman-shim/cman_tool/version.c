@@ -24,13 +24,13 @@ static bool same_line(const char *before, const char *after, const char *key)
 }
 
 /*
- * Corosync ignores a change of these keys until it is restarted. The exception is the cipher, whose
- * change would separate this node from those that still have the previous file.
+ * Corosync ignores a change of these keys until it is restarted. The exceptions are the last two,
+ * whose change would separate this node from those that still have the previous file.
  */
 static bool corosync_can_reload(const struct cman_tool_conf *conf)
 {
-	static const char *const keys[] = { "\tcluster_name", "\ttransport", "\tmcastport",
-					    "\tnetmtu", "\tcrypto_cipher" };
+	static const char *const keys[] = { "\tcluster_name", "\ttransport",	 "\tmcastport",
+					    "\tnetmtu",	      "\tcrypto_cipher", "\tkeyfile" };
 
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		if (!same_line(conf->previous, conf->corosync.text, keys[i]))

@@ -38,8 +38,8 @@ enum agent_action agent_args_action(const char *args);
 /** Return true if both texts have the same lines in any order, apart from their actions. */
 bool agent_args_same_target(const char *a, const char *b);
 
-/** Return true if both texts name the same plug or BMC, and differ at most in the node's name, the action,
- * the delay and the credentials. */
+/** Return true if both texts name the same plug or BMC. Parameters that do not select the machine, such
+ * as the action, the timeouts and the credentials, may differ. */
 bool agent_args_same_plug(const char *a, const char *b);
 
 /** Return true if at least one device of the method is configured to reboot or turn off. */

@@ -108,9 +108,11 @@ debug_switches_corosyncs_log() {
 	cmap_is 1 logging.debug off
 }
 
-kill_with_an_unknown_node_kills_none() {
+refused_kill_kills_no_node() {
 	tool 1 kill -n n2 -n nobody
 	result_is 1 "" "cman_tool: Can't kill node nobody : No such file or directory"
+	tool 2 kill -n n2 -n n1 # a dead node could not confirm the second kill
+	[ "$code" = 1 ]
 	steadily 1 runs 2 corosync
 }
 kill_ends_the_victims_corosync() {
@@ -198,7 +200,7 @@ for name in nothing_works_without_corosync services_command_names_its_replacemen
 	wait_ends_when_corosync_dies wait_for_quorum_ends_with_quorum version_shows_protocol_and_configuration \
 	version_reload_reaches_corosync_everywhere_and_qdiskd_here votes_are_set_by_name_and_here \
 	invalid_vote_changes_are_rejected expected_votes_are_set_and_refused debug_switches_corosyncs_log \
-	kill_with_an_unknown_node_kills_none leave_fails_while_a_client_vetoes_it \
+	refused_kill_kills_no_node leave_fails_while_a_client_vetoes_it \
 	vetoed_leave_of_the_last_node_keeps_its_quorum leave_also_stops_qdiskd; do
 	scenario $name
 done
