@@ -31,6 +31,7 @@ static void payload_normalize(struct qd_disk_status *d, const struct qd_disk_sta
 static void ext_normalize(struct qd_disk_status_ext *x)
 {
 	memset(&x->head, 0, sizeof(x->head));
+	qd_put_be32(&x->padding, 0);
 	qd_put_be32(&x->flags, qd_get_be32(x->flags) & QD_EXT_FLAGS_KNOWN);
 	fuzz_text_tail(x->node_name, sizeof(x->node_name));
 	x->restart_label[sizeof(x->restart_label) - 1] = 0;

@@ -158,7 +158,8 @@ replacement_is_reverted_if_a_node_lacks_the_new_disk() {
 
 disk_is_replaced() {
 	tool 1 0 replace-disk /dev/qdata --yes
-	status_is 2 '"\(.label) \(.vote.state)"' 'rig-2 cast'	# at once: the command has waited for it
+	status_is 2 .label rig-2	# at once: the command has waited for it
+	casts 2 "$(master_of 2)"
 	tool 2 0 replace-disk /dev/qdata --yes
 	output_has '^Nothing to do'
 }

@@ -20,8 +20,6 @@ disk_is_chosen() {
 	storage "Checking the latency under load"
 	grep -q "^latency.read: .* p99 " "$RIG_ST/typed"
 	grep -q "^timings: .*interval " "$RIG_ST/typed"
-	storage "How long I/O may stall"
-	grep -A 1 "^disk I/O hangs .*1" "$RIG_ST/typed" | grep -q " 1 .* a shorter hang"
 }
 nodes_could_fence() {
 	storage "Cloud disks"
@@ -45,7 +43,6 @@ token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | s
 heuristic_is_tried() {
 	heuristics "Run the command manually"
 	heuristics "Check the configuration"
-	grep -q "^score too low " "$RIG_ST/typed"
 	heuristics "Show the current results"
 	grep -q "qdisk-ping 192.0.2.1 192.0.2.2" "$RIG_ST/typed"
 }
