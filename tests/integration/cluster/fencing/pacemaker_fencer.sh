@@ -61,9 +61,11 @@ member_with_hung_qdiskd_is_fenced_once() {
 	await 90 fencing_is_over 1
 	fenced_once 3 0
 	[ "$(requests_of 1) $(requests_of 2)" = "1 0" ]
-	tool 1 test-fence n2
-	switch_called "n1 pdu2 status"
+	await 90 test_reaches_the_device
 }
+
+# The fencer may answer a query with the result of an identical one that was already running.
+test_reaches_the_device() { tool 1 test-fence n2 && switch_called "n1 pdu2 status"; }
 
 # The power cables of n2 and n3 are swapped, and the administrator updates the devices. The master's
 # copy of the CIB still has the old outlets.
