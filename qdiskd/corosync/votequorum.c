@@ -267,15 +267,42 @@ bool cs_device_known(struct cs *cs)
 	return info_get(cs, &info) == CS_OK && (info.flags & VOTEQUORUM_INFO_QDEVICE_REGISTERED);
 }
 
+/*
+ * corosync-qdevice leaves its name registered if it exits because its section has been removed, as
+ * "pvecm qdevice remove" causes. The name even survives a restart of one corosync after the other.
+ * Corosync forgets it when the last node unregisters it, and only a registered node can do that.
+ */
+#define LEFTOVER_NAME "Qdevice"
+
+static void leftover_release(struct cs *cs)
+{
+	/* After an error, the next attempt to register leads here again. */
+	if (CS_CALL(&cs->call, votequorum_qdevice_register(cs->votequorum, LEFTOVER_NAME)) == CS_OK)
+		(void)CS_CALL(&cs->call,
+			      votequorum_qdevice_unregister(cs->votequorum, LEFTOVER_NAME));
+}
+
+static void name_conflict(struct cs *cs, const struct votequorum_info *info)
+{
+	const bool is_qdevice = strcmp(info->qdevice_name, LEFTOVER_NAME) == 0;
+
+	cs_state_error(&cs->updates,
+		       "cannot register quorum device \"%s\": the name registered in this "
+		       "cluster is \"%s\"; %s",
+		       cs->name, info->qdevice_name,
+		       is_qdevice
+			       ? "waiting until qdiskd has replaced corosync-qdevice on all nodes"
+			       : "use the same label and cman_label on all nodes");
+	if (is_qdevice && !(info->flags & VOTEQUORUM_INFO_QDEVICE_ALIVE))
+		leftover_release(cs);
+}
+
 static void register_refused(struct cs *cs, int rc)
 {
 	struct votequorum_info info;
 
 	if (rc == CS_ERR_EXIST && info_get(cs, &info) == CS_OK)
-		cs_state_error(&cs->updates,
-			       "cannot register quorum device \"%s\": the name registered in this "
-			       "cluster is \"%s\"; use the same label and cman_label on all nodes",
-			       cs->name, info.qdevice_name);
+		name_conflict(cs, &info);
 	else if (rc == CS_ERR_ACCESS)
 		cs_state_error(&cs->updates,
 			       "cannot register quorum device \"%s\": the quorum section of "
