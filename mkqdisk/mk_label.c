@@ -149,7 +149,8 @@ int mk_label(const struct mk_options *o)
 	if (!device_is_suitable(o, &probe) || !device_is_accessible(o, &probe))
 		return MK_EXIT_REFUSED;
 	if (probe.mount.verdict == NFS_USABLE)
-		mk_warn("the server must export %s with the option sync; a client cannot verify that",
+		mk_warn("the server must export %s with the option sync, and be neither a node "
+			"nor a guest of the cluster; a client cannot verify that",
 			probe.mount.source);
 	if (probe.mount.verdict == NFS_USABLE && probe.mount.exposed)
 		mk_warn("%s " CHECK_EXPOSED_PROBLEM "; " CHECK_EXPOSED_REMEDY, o->device);

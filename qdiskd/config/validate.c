@@ -173,10 +173,11 @@ int config_names_device(const struct qd_config *config, char *error, size_t erro
 	if (config->corosync_conf_only) {
 		if (config->device[0] || config->label[0])
 			return 0;
-		(void)snprintf(error, error_size,
-			       "corosync.conf: quorum.device.qdisk has neither label nor device, "
-			       "so no quorum disk is configured; set one of them, or run "
-			       "'qdisk-tool add-disk' to add a quorum disk");
+		(void)snprintf(
+			error, error_size,
+			"corosync.conf: quorum.device.qdisk has neither label nor device, "
+			"so no quorum disk is configured; add one with 'qdisk-tool add-disk', "
+			"or finish a removal by pcs with 'qdisk-tool remove-disk'");
 		return -ENODEV;
 	}
 	if (config->quorumd_line == 0) {

@@ -268,8 +268,8 @@ bool cs_device_known(struct cs *cs)
 }
 
 /*
- * corosync-qdevice leaves its name registered if it exits because its section has been removed, as
- * "pvecm qdevice remove" causes. The name even survives a restart of one corosync after the other.
+ * corosync-qdevice leaves its name registered if it starts after its section has been removed, as
+ * in "pvecm qdevice remove". The name even survives a restart of one corosync after the other.
  * Corosync forgets it when the last node unregisters it, and only a registered node can do that.
  */
 #define LEFTOVER_NAME "Qdevice"

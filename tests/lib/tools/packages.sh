@@ -50,7 +50,7 @@ git=
 case ${1:-} in
 --build) want=$build ;;
 --deb) want="$build build-essential debhelper libcmocka-dev $git" ;;
---machines) want="$git mmdebstrap iproute2 util-linux mount" ;;
+--machines) want="$git mmdebstrap iproute2 util-linux mount bindfs" ;;
 --html) want=mandoc ;;
 --rig) want= ;;
 --demo) want=$demo ;;

@@ -151,7 +151,7 @@ unfinished_addition_is_completed() {
 is_removed() {
 	members=("${members[@]:0:$1-1}")
 	status_is corosync.expected_votes,total_votes "$((2 * $1 - 3)),$((2 * $1 - 3))" &&
-		everywhere "! { cat $conf; cibadmin --query --scope configuration; crm_node --list; } | grep -w -e n$1 -e two_node" &&
+		everywhere "! { cat $conf; cibadmin --query --scope configuration; crm_node --list; } | grep -w -e n$1 -e 'two_node: 1'" &&
 		await status_is safe true && on 2 "qdisk-tool remove-node n$1 --yes" && output_has 'has no node'
 }
 unsafe_removals_are_rejected() {

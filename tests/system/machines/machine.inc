@@ -28,7 +28,7 @@ root_keep() {
 	local dir=$PWD/build/machines
 	mkdir -p "$dir"
 	declare -f root_make | cmp -s - "$dir/$1.made" || {
-		rm -rf "${dir:?}/$1" "$dir/$1".{new,tools,managers,ansible,kernel,web}
+		rm -rf "${dir:?}/$1" "$dir/$1".{new,tools,managers,ansible,kernel,web,sbd}
 		root_make "$1" "$dir/$1.new" > "$dir/$1.log" 2>&1 || { tail "$dir/$1.log" >&2; return 1; }
 		mv "$dir/$1.new" "$dir/$1"
 		declare -f root_make > "$dir/$1.made"
@@ -174,7 +174,9 @@ machine_boots() {
 	mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 	cat /proc/sys/kernel/random/uuid > "$d/boot_id"
 	mount --bind "$d/boot_id" "$root/proc/sys/kernel/random/boot_id" # the journal distinguishes boots by this ID
-	[ ! -e "$root/proc/sysrq-trigger" ] || mount --bind /dev/null "$root/proc/sysrq-trigger" || exit 1 # it would act on the host
+	for f in "$root"/proc/{sysrq-trigger,sys/kernel/sysrq}; do # these would act on the host
+		[ ! -e "$f" ] || mount --bind /dev/null "$f" || exit 1
+	done
 	mount -t tmpfs -o mode=755 dev "$root/dev"
 	for f in null zero full random urandom tty; do cp -a "/dev/$f" "$root/dev/"; done
 	[ -e "$d/no-lun" ] || cp -a "$4" "$root/dev/"

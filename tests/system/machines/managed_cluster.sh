@@ -73,6 +73,7 @@ node_stops_and_starts() {
 first_node_waits_until_pcs_confirms_its_peer() {
 	on 2 'pcs cluster stop' && await daemon_is_stopped 2 && on 1 'rm -f /root/power.log; pcs cluster stop --force' &&
 		on 1 'pcs cluster start --wait=120' && await waits_for_its_peer 1 &&
+		! on 1 'pcs quorum unblock --force' && on 1 'pcs quorum expected-votes 1 || :' && ! quorate 1 &&
 		on 1 'pcs stonith confirm n2 --force' && await has_address 1 &&
 		on 2 'pcs cluster start --wait=120' && await is_healthy 3 1 2 && machine 1 test ! -e /root/power.log
 }
@@ -86,6 +87,16 @@ node_is_added_and_removed() {
 		on 1 'pcs cluster node remove n3; pcs stonith delete fence-n3' && await daemon_is_stopped 3 &&
 		machine_off 3 && await is_healthy 3 1 2 && [ "$(quorum_losses 1 2)" = "$losses" ]
 }
+
+# The pair has had no fence delay, so remove-disk must add one.
+removal_with_pcs_leads_to_remove_disk() {
+	on 1 'pcs quorum device remove' && await daemon_is_stopped 1 && await two_node &&
+		on 1 'journalctl --sync; journalctl -t qdiskd -n 1' && output_has 'qdisk-tool remove-disk' &&
+		! on 1 'qdisk-tool check' && output_has 'qdisk-tool remove-disk' &&
+		on 1 'qdisk-tool remove-disk --yes' && on 1 'pcs stonith config; pcs property config' &&
+		output_has pcmk_delay_max=15s && ! output_has freeze
+}
+disk_is_added_again() { page "Adding the quorum disk" && output_has 'WHAT CHANGES IF YOU COME FROM'; }
 
 manager=pcs
 machines_begin "$root.managers/upper:$root" || exit 99
@@ -114,6 +125,9 @@ step pcs_stops_and_starts_the_follower node_stops_and_starts follower
 step pcs_stops_and_starts_the_master node_stops_and_starts master
 step first_node_waits_until_pcs_confirms_its_peer first_node_waits_until_pcs_confirms_its_peer
 step pcs_adds_and_removes_a_node node_is_added_and_removed
+step removal_with_pcs_leads_to_remove_disk removal_with_pcs_leads_to_remove_disk
+step disk_is_added_again disk_is_added_again
+step power_cut_is_survived_directly_after_add_disk address_moves
 step quorum_disk_is_removed page "Removing the quorum disk"
 check two_node_mode_is_restored_by_pcs await two_node
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /*
- * A preloaded library for kernels without NFS. To the programs of qdisk, a tmpfs with the source
- * "nas:/quorum" appears as a hard NFS mount. Other programs are not affected.
+ * A preloaded library for kernels without NFS. To the programs of qdisk, a FUSE mount whose source ends
+ * in "nas:/quorum" appears as a hard NFS mount. Other programs are not affected.
  */
 #undef _FORTIFY_SOURCE /* it would define the same function */
 #include <dlfcn.h>
@@ -14,17 +14,16 @@
 /* Return a copy of the table of mounts in which the type of each share is changed. */
 static FILE *mounts_disguise(FILE *mounts)
 {
-	static const char type[] = "tmpfs nas:/quorum ";
 	FILE *copy = fmemopen(NULL, 1 << 18, "w+");
 	char line[8192];
 
 	if (!copy)
 		abort();
 	while (fgets(line, sizeof(line), mounts)) {
-		const char *at = strstr(line, type);
+		const char *at = strstr(line, " - fuse ");
 
-		if (at)
-			fprintf(copy, "%.*snfs4 nas:/quorum rw,hard\n", (int)(at - line), line);
+		if (at && strstr(at, "nas:/quorum "))
+			fprintf(copy, "%.*s - nfs4 nas:/quorum rw,hard\n", (int)(at - line), line);
 		else
 			fputs(line, copy);
 	}

@@ -104,6 +104,11 @@ device_update_keeps_quorum() {
 		on 2 'systemctl start corosync' && await by_the_disk
 }
 
+power_cut_is_survived() {
+	machine_off 2 && await nodes 1 && await quorate 1 && machine_on 2 &&
+		on 2 'systemctl start pcsd corosync' && await nodes 2
+}
+
 qnetd_returns() {
 	on 1 'qdisk-tool remove-disk --yes' && await unit_is 1 qdiskd inactive && await unit_is 2 qdiskd inactive &&
 		on 1 'pcs quorum device add model net host=n1 algorithm=ffsplit' && await device_is 2 Net Connected &&
@@ -118,11 +123,13 @@ migration() {
 	step qnetd_is_removed on 1 'pcs quorum device remove'
 	inventory_install 'Adding the disk with Ansible'
 	step playbook_adds_the_disk playbook_changes 1 0
+	step power_cut_is_survived_with_the_disk power_cut_is_survived
 	check playbook_adds_the_disk_only_once playbook_changes_nothing
 	check pcs_shows_the_disk pcs_shows_the_disk
 	step qdiskd_follows_a_corosync_that_is_not_enabled daemon_follows_corosync
 	step pcs_device_update_keeps_the_last_node_quorate device_update_keeps_quorum
 	step cluster_returns_to_qnetd qnetd_returns
+	step power_cut_is_survived_with_qnetd power_cut_is_survived
 }
 
 # ---- The systemd units, on a cluster with Pacemaker ----

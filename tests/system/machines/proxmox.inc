@@ -6,7 +6,8 @@
 #  - pmxcfs; see tests/lib/rig/pmxcfs_stand_in. Its files are in $M/shared/pve.
 #  - The services for guests and HA. They have the order of the real ones, and need quorum to stop.
 #    Each writes the outcome of its stop to $M/shared/stops.
-#  - The NAS. Its share nas:/quorum is $M/shared/nas; see nas_stand_in.c.
+#  - The NAS. Its share nas:/quorum is $M/shared/nas; see nas_stand_in.c. While the process
+#    $nas_server is stopped, every access hangs, as on a hard mount.
 
 # The file has the layout that pvecm writes.
 proxmox_conf() {
@@ -21,7 +22,11 @@ proxmox_conf() {
 
 # Create the files that the machines share. Call this before they boot.
 proxmox_begin() {
-	mkdir -p "$M"/shared/{pve,nas} && mount -t tmpfs -o mode=755 nas:/quorum "$M/shared/nas" || return 1
+	mkdir -p "$M"/shared/{pve,nas} "$M/nas:/quorum" || return 1
+	bindfs -f -o attr_timeout=0,entry_timeout=0 "$M/nas:/quorum" "$M/shared/nas" > /dev/null &
+	nas_server=$!
+	trap 'kill -KILL $nas_server; machines_end' EXIT
+	await mountpoint -q "$M/shared/nas" || return 1
 	proxmox_conf > "$M/shared/pve/corosync.conf"
 	printf '  "n%s": { "id": %s, "online": 1, "ip": "192.0.2.%s"}\n' 1 1 1 2 2 2 > "$M/shared/pve/.members"
 	head -c 256 /dev/urandom > "$M/shared/authkey"

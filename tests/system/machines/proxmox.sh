@@ -88,7 +88,7 @@ qdiskd_mends() { machine "$1" rm /etc/default/qdiskd; }
 
 failed_add_is_rolled_back() {
 	qdiskd_breaks 2 && refused 'qdisk-tool add-disk /mnt/quorum/disk --yes --timeout 20' 'previous configuration is active again' &&
-		has_no_disk && [ "$(version)" = 4 ] && ! machine 1 systemctl -q is-enabled qdiskd
+		said 'n2: .*no-such-option' && has_no_disk && [ "$(version)" = 4 ] && ! machine 1 systemctl -q is-enabled qdiskd
 }
 
 # Without a qdiskd, node 1 loses quorum when node 2 leaves.
@@ -102,9 +102,32 @@ rollback_without_quorum_is_reported() {
 		qdiskd_mends 1 && qdiskd_mends 2 && typed 1 'qdisk-tool remove-disk --yes' && has_no_disk
 }
 
+# conf_edit SED_SCRIPT: change corosync.conf as pvecm does.
+conf_edit() {
+	sed -i "s/config_version: .*/config_version: $(($(version) + 1))/; $1" "$M/shared/pve/corosync.conf" &&
+		await copies_agree > /dev/null && quietly machine 1 corosync-cfgtool -R
+}
+qdevice_is_registered() { on_both sh -c 'corosync-quorumtool -s | grep -q "^Flags:.*Qdevice"'; }
+
+# corosync-qdevice registers even if no qnetd answers. other_tools.sh has a real server.
+qdevice_is_set_up() {
+	local net='net {\ntls: off\nhost: 127.0.0.1\nalgorithm: ffsplit\n}'
+	conf_edit "s/^quorum {/&\n  device {\nmodel: net\nvotes: 1\n$net\n  }/" &&
+		on_both systemctl restart corosync-qdevice && await qdevice_is_registered
+}
+
+# "pvecm qdevice remove" changes the file first. corosync-qdevice then fails, and when systemd restarts it,
+# it registers and fails again.
+qdevice_has_failed_again() { [ "$(machine "$1" systemctl show -P NRestarts corosync-qdevice)" -ge 2 ]; }
+qdevice_leaves_its_name_behind() {
+	conf_edit '/^  device {/,/^  }/d' && await qdevice_has_failed_again 1 && await qdevice_has_failed_again 2 &&
+		on_both systemctl stop corosync-qdevice && qdevice_is_registered
+}
+
 guide_adds_the_disk() {
 	rm "$M/shared/nas/disk"
-	guide '#' 1 && by_the_disk && copies_agree && grep -q '^      fence: none$' "$M/shared/pve/corosync.conf" &&
+	guide '#' 1 && grep -q 'neither a node nor a guest' "$M/transcript" &&
+		by_the_disk && copies_agree && grep -q '^      fence: none$' "$M/shared/pve/corosync.conf" &&
 		on_both systemctl -q is-enabled qdiskd
 }
 
@@ -157,9 +180,58 @@ no_advice_is_wrong() {
 		! grep -iE 'watchdog|stonith|pacemaker|enable fencing' "$M/transcript" "$M/journal"
 }
 
+# nas_dies NODE...: return when qdiskd on these nodes has noticed.
+nas_dies() {
+	local n
+	kill -STOP "$nas_server" || return 1
+	for n; do await lacks_the_disk "$n" || return 1; done
+}
+nas_returns() { kill -CONT "$nas_server"; }
+lacks_the_disk() { [ "$(machine "$1" qdisk-tool status --get vote.state)" = withdrawn ]; }
+
+# answers COMMAND: the command prints something and ends. Its output goes to a file, because a child
+# that hangs in the kernel may keep a pipe open.
+answers() {
+	local began=$SECONDS status
+	machine 1 timeout -s KILL 90 sh -c "$1" < /dev/null > "$M/output" 2>&1
+	status=$?
+	diag "n1# $1 (status $status after $((SECONDS - began)) s)"
+	head -n 8 "$M/output" | sed 's/^/#     /'
+	[ $status != 137 ] && [ -s "$M/output" ]
+}
+
+no_command_hangs_on_a_dead_nas() {
+	local command failed=0
+	nas_dies 1 2 || return 1
+	for command in status why check metrics 'reload; echo' test-fence 'report /root/report.tar.gz' \
+		'maintenance 1m' 'maintenance end' 'fence-ack n2' 'test-disk /mnt/quorum/disk 1' \
+		'set tko_up=4 --yes --timeout 10' 'add-disk /dev/quorum --yes' \
+		'add-disk /mnt/quorum/disk --yes --timeout 5' 'replace-disk /mnt/quorum/new --yes'; do
+		answers "qdisk-tool $command" || failed=1
+	done
+	for command in 'mkqdisk -L' 'mkqdisk -y -c /mnt/quorum/new -l new' 'qdiskd -n; echo'; do
+		answers "$command" || failed=1
+	done
+	answers 'qdisk-tool replace-disk /dev/quorum --yes' && said 'remove-disk.*add-disk' || failed=1
+	nas_returns && await by_the_disk && [ $failed = 0 ]
+}
+
+status_has() { [[ $(machine 1 qdisk-tool status) == *$1* ]]; }
+last_node_is_told_of_its_lease() {
+	powers_off 2 && await is_alone_with_quorum && await status_has master && nas_dies &&
+		await status_has 'survivor lease ends' && typed 1 'qdisk-tool status' &&
+		nas_returns && machine_on 2 && await pair_is_up && await by_the_disk
+}
+
+# This follows the advice of replace-disk.
+cluster_leaves_a_dead_nas() {
+	nas_dies 1 2 && typed 1 'qdisk-tool remove-disk --yes' &&
+		typed 1 'qdisk-tool add-disk /dev/quorum --yes' && nas_returns && survivor_keeps_quorum
+}
+
 disk_is_replaced() {
-	typed 1 'qdisk-tool replace-disk /dev/quorum --yes' && by_the_disk && copies_agree &&
-		[[ $(machine 2 qdisk-tool status --get device) == /dev/* ]]
+	typed 1 'qdisk-tool replace-disk /mnt/quorum/other --yes' && by_the_disk && copies_agree &&
+		[[ $(machine 2 qdisk-tool status --get device) == /mnt/quorum/other ]]
 }
 
 disk_is_removed() {
@@ -174,14 +246,20 @@ step storage_of_proxmox_is_refused
 step missing_fstab_line_on_the_peer_is_refused
 step failed_add_is_rolled_back
 step rollback_without_quorum_is_reported
+step qdevice_is_set_up
+step qdevice_leaves_its_name_behind
 step guide_adds_the_disk
+step survivor_keeps_quorum
 step status_socket_answers
 step setting_is_changed
 step unknown_host_key_is_refused
 step last_node_stops_its_guests_with_quorum
 step cluster_boots_without_an_ordering_cycle
-step survivor_keeps_quorum
+step no_command_hangs_on_a_dead_nas
+step last_node_is_told_of_its_lease
+step cluster_leaves_a_dead_nas
 step disk_is_replaced
 step no_advice_is_wrong
 step disk_is_removed
+check qdevice_can_return qdevice_is_set_up
 tap_done

@@ -89,7 +89,8 @@ add_succeeds() {
 	succeeds add-disk /dev/qlun --yes
 	vote_is_counted	# at once: add has waited for it
 	output_has '^-.*expected_votes: 2'
-	refute grep -E 'expected_votes|two_node' "$RIG_ST"/n[12]/corosync.conf
+	refute grep -E 'expected_votes|two_node: 1' "$RIG_ST"/n[12]/corosync.conf
+	[ "$(node_exec 2 corosync-cmapctl -g quorum.two_node)" = 'quorum.two_node (u8) = 0' ]	# for sbd
 	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-setup-helper" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
 }
 
