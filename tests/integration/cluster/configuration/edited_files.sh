@@ -207,7 +207,7 @@ last_node_is_quorate_on_fresh_disk_after_manual_confirmation() {
 	fence_ack_all 1 "" && grep -q 'is not waiting for any node' "$RIG_ST/output"
 }
 
-cluster_start 2 votes=1 data=4194304 quorumd='master_wins="0"'
+cluster_start 2 votes=1 data=4194304 default_times=1 quorumd='master_wins="0"'
 scenario cluster_starts
 scenario reload_causes_no_disruption_while_file_server_hangs
 scenario two_disks_in_one_cluster_give_no_votes
