@@ -236,10 +236,6 @@ static void check_common_mistakes(struct checker *j)
 		  IN_SETTINGS(c, "leave the watchdog to sbd: remove watchdog"),
 		  "both sbd and qdiskd are configured to use a watchdog on this "
 		  "node, but a watchdog device cannot be shared" },
-		{ !c->watchdog[0] && !sbd && !proxmox, QD_SEV_INFO, "no-watchdog",
-		  IN_SETTINGS(c, "if the node has an unused watchdog, set watchdog to its path"),
-		  "no watchdog is configured, so a node whose qdiskd is killed or "
-		  "stalls cannot reset itself and depends on fencing by another node" },
 		{ f->pacemaker && f->fence_qdisk && (c->fence == QD_FENCE_PACEMAKER || automatic),
 		  QD_SEV_ERROR, "fence-circle",
 		  "replace that device with one that uses a real fence agent, or add fence methods to cluster.conf",

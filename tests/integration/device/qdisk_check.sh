@@ -96,14 +96,14 @@ finds() { # STATUS NAMES...: the check must report exactly these findings
 	shift
 	checked "$want" --json -c "$tmp/conf" || return 1
 	cat "$tmp/out" >> "$tmp/findings"
-	[ "$(names)" = "$* " ] || because "finds $(names), wanted $*"
+	[ "$(names)" = "${*:+$* }" ] || because "finds $(names), wanted $*"
 }
 # keep REGEX: of the last findings, keep those with a matching name for "wording".
 keep() { jq --arg names "$1" '.findings |= map(select(.name | test($names)))' "$tmp/out" >> "$tmp/findings"; }
 # Compare the wording of what "finds" and "keep" have collected. Omit what depends on the machine:
-# no-watchdog, the other devices that a search for a label mentions, and the XML parser's message.
+# the other devices that a search for a label mentions, and the XML parser's message.
 wording() {
-	jq -r '.findings[] | select(.name != "no-watchdog") | "\(.name) (\(.severity)): \(.text) | \(.remedy)"' "$tmp/findings" |
+	jq -r '.findings[] | "\(.name) (\(.severity)): \(.text) | \(.remedy)"' "$tmp/findings" |
 		sed "s|$tmp|TMP|g; s|$dev|DEVICE|g; s|$lun_name'[^|]*|LABEL' |; s|\(cannot be read.* storage fencing\): .* [|]|\1 \||" |
 		sort -u > "$tmp/wording"
 	is_expected "$tmp/wording" qdisk_check.expected
@@ -114,19 +114,19 @@ lun_name=$(< /proc/sys/kernel/random/uuid)
 label_lun() { "$MKQDISK" --overwrite -c "$dev" -l "$lun_name" <<< y > /dev/null; }
 
 good_lun() {
-	label_lun && conf "$dev" && finds 0 no-watchdog && [ "$(jq .ok "$tmp/out")" = true ] &&
+	label_lun && conf "$dev" && finds 0 && [ "$(jq .ok "$tmp/out")" = true ] &&
 		checked 0 -c "$tmp/conf" && grep -q '^0 errors' "$tmp/out" && ! grep -q '^withdraw_timeout' "$tmp/out" &&
 		checked 0 -v -c "$tmp/conf" && grep -q '^withdraw_timeout' "$tmp/out"
 }
-by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0 no-watchdog; }
-without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 disk-unavailable no-watchdog; }
+by_label() { conf "$dev" && sed -i 's/device="[^"]*" interval/label="'"$lun_name"'" interval/' "$tmp/conf" && finds 0; }
+without_label() { dd if=/dev/zero of="$dev" bs=4096 count=1 oflag=direct status=none && finds 1 disk-unavailable; }
 # A tool that writes a DOS partition table preserves the rest of the sector, so the label stays
 # valid.
 partitioned() {
 	label_lun && conf "$dev" || return 1
 	printf '\0\1\1\0\203\376\377\377\10\0\0\0\100\0\0\0' | dd of="$dev" bs=1 seek=446 conv=notrunc status=none
 	printf '\125\252' | dd of="$dev" bs=1 seek=510 conv=notrunc,fsync status=none
-	finds 1 disk-shared no-watchdog && jq -r '.findings[].text' "$tmp/out" | grep -q 'also contains dos partition table'
+	finds 1 disk-shared && jq -r '.findings[].text' "$tmp/out" | grep -q 'also contains dos partition table'
 	local rc=$?
 	label_lun
 	return $rc
@@ -143,7 +143,7 @@ stopped_before_us() {
 		done
 	END
 	chmod 755 "$tmp/sbin/systemctl"
-	finds 1 disk-order no-watchdog && [ "$(jq .errors "$tmp/out")" = 1 ] && grep -q 'After=multipathd.service' "$tmp/out"
+	finds 1 disk-order && [ "$(jq .errors "$tmp/out")" = 1 ] && grep -q 'After=multipathd.service' "$tmp/out"
 	local rc=$?
 	rm "$tmp/sbin/systemctl"
 	return $rc
@@ -174,16 +174,16 @@ as_a_map() {
 	return $rc
 }
 queueing() {
-	map_finds 0 off A 0 no-watchdog && map_finds "0" "9 chk" A 0 no-watchdog &&
-		map_finds "1 queue_if_no_path" on A 0 multipath-queue no-watchdog && says "indefinitely" &&
-		map_finds "1 queue_if_no_path" "3 chk" A 0 multipath-queue no-watchdog && says "for 21000 ms" &&
-		map_finds "1 queue_if_no_path" "1 chk" A 0 no-watchdog
+	map_finds 0 off A 0 && map_finds "0" "9 chk" A 0 &&
+		map_finds "1 queue_if_no_path" on A 0 multipath-queue && says "indefinitely" &&
+		map_finds "1 queue_if_no_path" "3 chk" A 0 multipath-queue && says "for 21000 ms" &&
+		map_finds "1 queue_if_no_path" "1 chk" A 0
 }
 # A path is first marked as failed. If it stays unavailable, it is removed from the map.
 lost_path() {
-	map_finds 0 off F 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths" || return 1
+	map_finds 0 off F 0 path-lost && says "$dev has only 1 of 2 paths" || return 1
 	sed -i 's/ 0 0 1 E 0 1 2 8:32 . 1 0 1//' "$tmp/sbin/dmsetup"
-	finds 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths"
+	finds 0 path-lost && says "$dev has only 1 of 2 paths"
 }
 # The stand-in for timeout(1) spares the test the wait, and affects no other program.
 path_check_runs_out_of_time() {
@@ -191,7 +191,7 @@ path_check_runs_out_of_time() {
 	# shellcheck disable=SC2016	# the script expands it
 	printf '#!/bin/sh\ncase $2 in *qdisk-check-paths) exit 124 ;; esac\nexec %s "$@"\n' "$(command -v timeout)" > "$tmp/sbin/timeout"
 	chmod 755 "$tmp/sbin/timeout"
-	map_finds 0 off F 0 no-watchdog paths-unknown
+	map_finds 0 off F 0 paths-unknown
 	rc=$?
 	rm "$tmp/sbin/timeout"
 	return $rc
@@ -209,19 +209,19 @@ as_nvme_partition() {
 		echo 2 > "$subsystem/nvme$n/kato"
 		ln -s .. "$subsystem/nvme$n/nvme0c${n}n1/device"
 	done
-	finds 0 no-watchdog && "$@"
+	finds 0 && "$@"
 	rc=$?
 	rm -r "$tmp/sys" "$tmp/run"
 	return $rc
 }
-one_path_is_lost() { finds 0 no-watchdog path-lost && says "$dev has only 1 of 2 paths"; }
+one_path_is_lost() { finds 0 path-lost && says "$dev has only 1 of 2 paths"; }
 nvme_reconnecting() { echo connecting > "$subsystem/nvme1/state" && one_path_is_lost; }
 nvme_removed() { rm -r "$subsystem/nvme1" && one_path_is_lost; }
 nvme_ana_states() {
-	echo inaccessible > "$subsystem/nvme1/nvme0c1n1/ana_state" && finds 0 no-watchdog &&
+	echo inaccessible > "$subsystem/nvme1/nvme0c1n1/ana_state" && finds 0 &&
 		echo persistent-loss > "$subsystem/nvme1/nvme0c1n1/ana_state" && one_path_is_lost
 }
-nvme_slow_failover() { echo 5 > "$subsystem/nvme1/kato" && finds 0 no-watchdog nvme-failover; }
+nvme_slow_failover() { echo 5 > "$subsystem/nvme1/kato" && finds 0 nvme-failover; }
 lost_portal() {
 	local target=iqn.2003-01.org.example:disks portal rc
 	conf "$dev" && label_lun
@@ -232,8 +232,8 @@ lost_portal() {
 	echo 'node.startup = manual' > "$tmp/nodes/$target/10.0.2.9,3260,1/default"
 	printf '#!/bin/sh\necho "tcp: [1] 10.0.1.90:3260,1 %s (non-flash)"' $target > "$tmp/sbin/iscsiadm"
 	chmod 755 "$tmp/sbin/iscsiadm"
-	finds 0 no-watchdog path-lost && says "no iSCSI session with portal 10.0.1.9 of target $target" &&
-		rm -r "$tmp/nodes/$target/10.0.1.9,3260,1" && finds 0 no-watchdog
+	finds 0 path-lost && says "no iSCSI session with portal 10.0.1.9 of target $target" &&
+		rm -r "$tmp/nodes/$target/10.0.1.9,3260,1" && finds 0
 	rc=$?
 	rm -r "$tmp/nodes" "$tmp/sbin/iscsiadm"
 	return $rc
@@ -265,7 +265,7 @@ nvme_shares_interface() {
 	rm "$tmp/sbin/corosync-cfgtool"
 	return $rc
 }
-no_device() { conf /dev/nonexistent && finds 1 disk-unavailable no-watchdog; }
+no_device() { conf /dev/nonexistent && finds 1 disk-unavailable; }
 not_well_formed() { echo '<cluster' > "$tmp/conf"; checked 3 -c "$tmp/conf" && grep -q 'not well-formed' "$tmp/err"; }
 nothing() { checked 3 && grep -q corosync "$tmp/err"; }
 timing_constraint_is_violated() {
@@ -277,10 +277,10 @@ pacemaker() {
 	conf "$dev" && label_lun
 	echo '<cib><configuration><crm_config><cluster_property_set id="o"><nvpair id="a" name="stonith-enabled" value="False"/>
 		<nvpair name="no-quorum-policy" id="b" value="ignore"/></cluster_property_set></crm_config></configuration></cib>' > "$tmp/cib"
-	finds 1 health-agent no-watchdog quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
+	finds 1 health-agent quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
 	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib" # the name in Pacemaker 3
-	finds 1 health-agent no-watchdog quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 health-agent no-stonith no-watchdog &&
-		echo '<cib>' > "$tmp/cib" && finds 0 cib no-watchdog
+	finds 1 health-agent quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 health-agent no-stonith &&
+		echo '<cib>' > "$tmp/cib" && finds 0 cib
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc
@@ -302,7 +302,7 @@ circle() {
 agent_finds() {
 	local agent=$4
 	conf "$dev"
-	if [ "$2" = none ]; then finds "$1" no-watchdog; else finds "$1" "$2" no-watchdog; fi || return 1
+	if [ "$2" = none ]; then finds "$1"; else finds "$1" "$2"; fi || return 1
 	! grep -q s3cret "$tmp/out" "$tmp/err" || because "a password is shown" || return 1
 	[ "$2" = none ] || jq -r '.findings[].text' "$tmp/out" | grep -qF -- "$3" || because "it does not say $3"
 }
@@ -311,23 +311,23 @@ told_once() { [ "$(jq '[.findings[] | select(.name == "agent-attribute")] | leng
 needy() { agent_finds 1 agent-required "fence_needy requires the parameter ip" fence_needy && [ "$(jq .errors "$tmp/out")" = 2 ]; }
 storage() {
 	local agent=fence_storage
-	label_lun && conf "$dev" && sed -i "s|passwd=|devices=\"/dev/null,$dev\" &|" "$tmp/conf" && finds 1 agent-unfence disk-is-fence-target no-watchdog || return 1
-	sed -i 's|</fence>|&<unfence><device name="d" action="on"/></unfence>|; s|,/dev[^"]*||' "$tmp/conf" && finds 0 no-watchdog
+	label_lun && conf "$dev" && sed -i "s|passwd=|devices=\"/dev/null,$dev\" &|" "$tmp/conf" && finds 1 agent-unfence disk-is-fence-target || return 1
+	sed -i 's|</fence>|&<unfence><device name="d" action="on"/></unfence>|; s|,/dev[^"]*||' "$tmp/conf" && finds 0
 }
 volatile_keys() {
 	local agent=fence_scsi
 	sed 's|<parameters>|&<parameter name="aptpl"/>|' "$tmp/storage.xml" > "$tmp/scsi.xml"
 	agent_make scsi "cat '$tmp/scsi.xml'"
 	label_lun && conf "$dev" && sed -i 's|</fence>|&<unfence><device name="d" action="on"/></unfence>|' "$tmp/conf" &&
-		finds 0 no-watchdog scsi-aptpl || return 1
-	sed -i 's|passwd=|aptpl="1" &|' "$tmp/conf" && finds 0 no-watchdog
+		finds 0 scsi-aptpl || return 1
+	sed -i 's|passwd=|aptpl="1" &|' "$tmp/conf" && finds 0
 }
 # The fence devices are in the CIB and not in a cluster.conf.
 bmc_in_cib_is_noticed() {
 	cib_with fence_ipmilan ip=192.0.2.11 pcmk_host_list=n1
 	checked 0 --json -c "$tmp/conf" || return 1
 	keep 'crash-dump|power-key'
-	[[ " $(names)" == *" crash-dump "*" power-key "* ]] || because "finds $(names)"
+	[[ " $(names)" == *" crash-dump"*" power-key "* ]] || because "finds $(names)"
 }
 host_settings() {
 	local agent=fence_ipmilan https_proxy=http://10.0.0.1:3128
@@ -335,8 +335,8 @@ host_settings() {
 	cp "$tmp/sbin/fence_good" "$tmp/sbin/fence_ipmilan" && cp "$tmp/sbin/fence_good" "$tmp/sbin/fence_aws" && label_lun && conf "$dev" || return 1
 	printf '[Login]\n#HandlePowerKey=ignore\n' > "$tmp/logind.conf"
 	echo crashkernel=256M > "$tmp/dumps"
-	checked 0 --json -c "$tmp/conf" && [[ " $(names)" == *" crash-dump "*" power-key "* && $(names) != *proxy* ]] || because "finds $(names)" || return 1
-	agent=fence_aws conf "$dev" && finds 0 no-watchdog proxy && bmc_in_cib_is_noticed
+	checked 0 --json -c "$tmp/conf" && [[ " $(names)" == *" crash-dump"*" power-key "* && $(names) != *proxy* ]] || because "finds $(names)" || return 1
+	agent=fence_aws conf "$dev" && finds 0 proxy && bmc_in_cib_is_noticed
 	local rc=$?
 	rm -f "$tmp/logind.conf" "$tmp/dumps" "$tmp/cib"
 	return $rc
@@ -451,13 +451,13 @@ delays() {
 	local delay device=(fence_power)
 	conf "$dev" && label_lun || return 1
 	for delay in pcmk_delay_max=30s 'pcmk_delay_base=n1:0;n2:5' delay=5; do
-		cib_with "${device[@]}" "$delay" && finds 0 fence-delay health-agent no-watchdog quorum-policy || return 1
+		cib_with "${device[@]}" "$delay" && finds 0 fence-delay health-agent quorum-policy || return 1
 	done
-	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 health-agent no-watchdog quorum-policy || return 1
+	cib_with "${device[@]}" pcmk_delay_max=0s && finds 0 health-agent quorum-policy || return 1
 	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="priority-fencing-delay" value="60"/></cluster_property_set></crm_config>&|' "$tmp/cib"
-	finds 0 fence-delay health-agent no-watchdog quorum-policy || return 1
+	finds 0 fence-delay health-agent quorum-policy || return 1
 	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
-	finds 0 health-agent no-watchdog quorum-policy || return 1
+	finds 0 health-agent quorum-policy || return 1
 	cib_with "${device[@]}" pcmk_delay_base=5
 	conf "$dev" 'outage_mode="1"' && checked 0 -c "$tmp/conf" && grep -q 'both nodes may be fenced' "$tmp/out" &&
 		conf "$dev" && checked 0 -c "$tmp/conf" && ! grep -q 'both nodes may be fenced' "$tmp/out"
@@ -465,7 +465,7 @@ delays() {
 delay_is_needed() {
 	cib_with fence_good pcmk_delay_max=30s
 	sed -i 's|<nodes>|<crm_config><cluster_property_set id="o"><nvpair id="p" name="no-quorum-policy" value="ignore"/></cluster_property_set></crm_config>&|' "$tmp/cib"
-	finds 1 health-agent no-watchdog quorum-ignored
+	finds 1 health-agent quorum-ignored
 	local rc=$?
 	rm "$tmp/cib"
 	return $rc
@@ -526,7 +526,7 @@ check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
-check check_reports_circular_fencing_delegation circle 1 fence-circle health-agent no-watchdog
+check check_reports_circular_fencing_delegation circle 1 fence-circle health-agent
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
 check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage

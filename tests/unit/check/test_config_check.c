@@ -96,7 +96,6 @@ static const struct row {
 	  TOTEM NODES("") QUORUMD(WATCHDOG "reboot=\"0\"", PING) },
 	{ "allow-kill", QD_SEV_WARNING, "allow_kill is disabled",
 	  TOTEM NODES("") QUORUMD(WATCHDOG "allow_kill=\"0\"", PING) },
-	{ "no-watchdog", QD_SEV_INFO, "no watchdog", TOTEM NODES("") QUORUMD("", PING) },
 	{ "no-fencing", QD_SEV_WARNING, "node n2 has no fence method",
 	  TOTEM "<clusternodes>" NODE(
 		  "n1", "1",
@@ -216,7 +215,7 @@ TEST(check_reports_an_error_if_a_watchdog_is_configured_while_sbd_runs)
 	good();
 	corosync.sbd_watchdog_ms = 60000;
 	assert_only("watchdog-shared", QD_SEV_ERROR, "both sbd and qdiskd");
-	config.watchdog[0] = '\0'; /* with sbd, a missing watchdog is not a finding */
+	config.watchdog[0] = '\0';
 	check_configuration(&inputs, &report);
 	assert_int_equal(report.count, 0);
 }
@@ -295,7 +294,7 @@ CASE(check_accepts_the_defaults_without_cluster_conf_if_they_are_explicit, NULL,
      is(report.count, 0))
 
 /* Its HA manager fences, and owns the watchdog. */
-TEST(check_advises_neither_fencing_nor_a_watchdog_on_proxmox)
+TEST(check_advises_no_fencing_on_proxmox)
 {
 	good();
 	corosync.proxmox = true;
