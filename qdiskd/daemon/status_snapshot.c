@@ -159,6 +159,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	s->mark_voting = qd_guard_voting(&state->guard);
 	s->mark_view = qd_guard_voting(&state->guard) ? state->guard.counted.common : 0;
 	s->unreadable_slots = unreadable_slots(state);
+	s->lease_until_ms = state->lease.until_ms;
 	s->unused_slots_fail = qd_engine_unused_slots_fail(&d->engine);
 	s->outage = (struct status_outage){
 		.active = qd_in_outage_mode(state),

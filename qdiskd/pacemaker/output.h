@@ -26,7 +26,7 @@ struct pacemaker_nodes {
 	qd_mask standby;  /* the node accepts no service */
 	qd_mask pending;  /* those of `standby` that are corosync members, but have not joined */
 	qd_mask stopping; /* those of `standby` that are shutting down */
-	qd_mask unclean;  /* Pacemaker is waiting for the node to be fenced */
+	qd_mask unclean;  /* Pacemaker is waiting for the node to be fenced, or has no DC yet */
 	/* The node runs a service that would have to move if the node failed. Fence devices are not
 	 * services. An instance of a clone counts only if it is promoted, because the other nodes
 	 * normally run instances of their own. */

@@ -9,6 +9,7 @@
 #include <sys/param.h>
 
 #include "disk/device.h"
+#include "qd_params.h"
 #include "writer.h"
 #include "problem.h"
 #include "remedy.h"
@@ -1204,6 +1205,23 @@ static void find_timeout(struct problem_search *f)
 	}
 }
 
+/* Return true if only the survivor lease keeps this node quorate, and outage mode will not follow. */
+static bool lives_on_lease(const struct status_snapshot *s, uint64_t now_ms)
+{
+	if (!quorate(s) || s->lease_until_ms <= now_ms)
+		return false;
+	return members_need_disk(s) && (s->failing.error || io_hangs(s, now_ms));
+}
+
+static void find_lease(struct problem_search *f)
+{
+	if (lives_on_lease(f->s, f->now_ms))
+		add_problem(f, CRITICAL, "restore access to the quorum disk now",
+			    "this node cannot access the quorum disk, and loses quorum when its "
+			    "survivor lease ends, at most %u s after its last heartbeat",
+			    QD_LEASE_MS / 1000);
+}
+
 static void find_links(struct problem_search *f)
 {
 	char links[PROBLEM_LEN] = "";
@@ -1263,6 +1281,7 @@ static void find_check_error(struct problem_search *f)
 const struct problem_type problem_types[] = {
 	/* This comes first, because check_qdisk describes only the first problem. */
 	{ "timeout", .find = find_timeout, .logged = true, .log_after_s = 1 },
+	{ "lease", .find = find_lease },
 	{ "two-node", .find = find_two_node },
 	{ "device-disabled", .find = find_disabled_device },
 	{ "corosync", .find = find_corosync },
@@ -1338,7 +1357,8 @@ static void put_result(struct out *o, const struct status_snapshot *s, enum loss
 	else
 		outcome_text(s, out, text, sizeof(text));
 	if (interrupts_services(s, loss, out))
-		qd_text_add(text, sizeof(text), "; services interrupted");
+		qd_text_add(text, sizeof(text), "; services %sinterrupted",
+			    loss == LOSS_NETWORK ? "may be " : "");
 	add_reservation(text, sizeof(text), s, loss, out);
 	if (loss == LOSS_NETWORK && s->shared_interface[0])
 		qd_text_add(
@@ -1395,14 +1415,18 @@ static bool member_falls_silent(const struct status_snapshot *s)
 }
 
 /* Write "safe" and "verdict". `harm` is the worst that any single failure would do. */
-static void put_verdict(struct out *o, const struct status_snapshot *s, bool known, enum harm harm)
+static void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms,
+			enum harm harm)
 {
 	char text[PROBLEM_LEN] = "";
 	bool safe = false;
 
 	if (!quorate(s)) {
 		qd_text_add(text, sizeof(text), "HAS NO QUORUM on this node.");
-	} else if (!known) {
+	} else if (lives_on_lease(s, now_ms)) {
+		qd_text_add(text, sizeof(text),
+			    "WILL LOSE QUORUM when this node's survivor lease ends.");
+	} else if (!can_predict(s, now_ms)) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");
 	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->strays || s->two_node ||
@@ -1478,7 +1502,6 @@ static void put_problem(const struct problem_search *f, enum problem_level level
 void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 {
 	struct problem_array array = { .o = o };
-	const bool known = can_predict(s, now_ms);
 	enum harm worst = HARM_NONE;
 
 	put_open(o, "if_lost", '[');
@@ -1488,7 +1511,7 @@ void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
 		worst = harm > worst ? harm : worst;
 	}
 	put_close(o, ']');
-	put_verdict(o, s, known, worst);
+	put_verdict(o, s, now_ms, worst);
 	put_open(o, "problems", '[');
 	for (const struct problem_type *type = problem_types; type->name; type++) {
 		if (type->find)

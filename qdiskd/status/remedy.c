@@ -41,7 +41,7 @@ enum absence {
 	ABSENCE_NONE,
 	ABSENCE_MEMBER,	   /* its corosync is a member, but its qdiskd is not working */
 	ABSENCE_STOPPED,   /* it has shut down, or has never started */
-	ABSENCE_FAILED,	   /* it has timed out or was evicted */
+	ABSENCE_FAILED,	   /* it has timed out, was evicted or is being fenced */
 	ABSENCE_UNCLEAR,   /* it is not a member, and may or may not be writing heartbeats */
 	ABSENCE_PARTITION, /* it is not a member, but is writing heartbeats */
 };
@@ -57,6 +57,8 @@ static enum absence absence_of(const struct status_snapshot *s, const struct sta
 		return ABSENCE_FAILED;
 	if (n->up || n->waiting || qd_has(s->initializing, n->id))
 		return n->missed <= STATUS_MISSED_MAX ? ABSENCE_PARTITION : ABSENCE_UNCLEAR;
+	if (n->fencing.state != STATUS_FENCING_NONE)
+		return ABSENCE_FAILED;
 	return n->state == QD_STATE_NONE && !n->stepped_down ? ABSENCE_STOPPED : ABSENCE_FAILED;
 }
 
@@ -74,13 +76,14 @@ static struct remedy remedy_for_absence(enum absence absence, const char *name)
 			"bring %s back into the cluster; 'qdisk-tool why' shows what happened",
 			name);
 	case ABSENCE_UNCLEAR:
-		return remedy_of("check whether %s is running; if it is, " CHECK_NETWORK, name);
+		return remedy_of(
+			"check whether corosync is running on %s; if it is, " CHECK_NETWORK, name);
 	case ABSENCE_PARTITION:
-		return remedy_of(CHECK_NETWORK ": %s is writing heartbeats to the quorum disk, "
-					       "but its corosync cannot be reached",
+		return remedy_of("%s is writing heartbeats, but is not a corosync member; "
+				 "if corosync is running there, " CHECK_NETWORK,
 				 name);
 	}
-	return remedy_of("run 'qdisk-tool check' to review the votes");
+	return remedy_of("review the nodes and their votes with 'corosync-quorumtool -s'");
 }
 
 struct remedy remedy_for_votes(const struct status_snapshot *s, qd_mask working, bool disk_readable)
@@ -250,9 +253,10 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 		(void)status_node_name(s, qd_lowest(obstacle.nodes), name);
 	switch (obstacle.kind) {
 	case OBSTACLE_UNCLEAN:
-		return remedy_of("check the fence devices; if you have verified that the node is "
-				 "powered off, run 'qdisk-tool fence-ack %s'",
-				 name);
+		return remedy_of(
+			"if this persists after Pacemaker has elected a DC, check the fence "
+			"devices; if you have verified that a node is powered off, run "
+			"'qdisk-tool fence-ack NODE'");
 	case OBSTACLE_UNMANAGED:
 		return remedy_of("when the work is done, take %s out of maintenance", name);
 	case OBSTACLE_STANDBY:
@@ -263,7 +267,7 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 	case OBSTACLE_OFFLINE:
 		return remedy_of("start Pacemaker on %s, or check its log if it is running", name);
 	case OBSTACLE_NO_DEVICE:
-		return remedy_of("configure a fence device for %s in Pacemaker", name);
+		return remedy_of("enable or configure a fence device for %s in Pacemaker", name);
 	case OBSTACLE_DEVICE_FAILS:
 		return remedy_for_failing_devices(s, obstacle.nodes);
 	case OBSTACLE_DAEMON_NEEDED:

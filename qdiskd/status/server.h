@@ -188,7 +188,8 @@ struct status_snapshot {
 	/* The absent nodes whose slots are unreadable and may hide a voting mark. They would keep
 	 * this node from voting after a membership change. */
 	qd_mask unreadable_slots;
-	bool unused_slots_fail; /* see qd_engine_unused_slots_fail() */
+	uint64_t lease_until_ms; /* the end of this node's last survivor lease; 0 if it had none */
+	bool unused_slots_fail;	 /* see qd_engine_unused_slots_fail() */
 
 	struct qd_corosync corosync; /* `connected` is false while corosync is stalled */
 

@@ -205,7 +205,7 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		qd_text_add(text, size, "fencing waits for the end of the maintenance window");
 		break;
 	case OBSTACLE_UNCLEAN:
-		qd_text_add(text, size, "Pacemaker is still waiting for %s to be fenced", names);
+		qd_text_add(text, size, "Pacemaker reports %s as unclean", names);
 		break;
 	case OBSTACLE_UNMANAGED:
 		qd_text_add(text, size, "%s %s in maintenance in Pacemaker", names, is);
@@ -220,7 +220,7 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		qd_text_add(text, size, "%s %s not online in Pacemaker", names, is);
 		break;
 	case OBSTACLE_NO_DEVICE:
-		qd_text_add(text, size, "Pacemaker has no fence device for %s", names);
+		qd_text_add(text, size, "Pacemaker has no enabled fence device for %s", names);
 		break;
 	case OBSTACLE_DEVICE_FAILS:
 		qd_text_add(text, size, "a fence device of %s fails", names);

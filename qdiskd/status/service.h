@@ -17,7 +17,7 @@ struct obstacle {
 		OBSTACLE_UNKNOWN,	/* Pacemaker's state is not known, so there may be one */
 		OBSTACLE_MAINTENANCE,	/* Pacemaker is in maintenance mode */
 		OBSTACLE_WINDOW,	/* a maintenance window delays fencing; without Pacemaker */
-		OBSTACLE_UNCLEAN,	/* Pacemaker is already waiting for `nodes` to be fenced */
+		OBSTACLE_UNCLEAN,	/* Pacemaker reports `nodes` as unclean */
 		OBSTACLE_UNMANAGED,	/* `nodes` are in maintenance */
 		OBSTACLE_STANDBY,	/* the survivors, `nodes`, are in standby */
 		OBSTACLE_STOPPING,	/* the survivors, `nodes`, are shutting down */

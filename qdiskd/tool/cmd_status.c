@@ -155,6 +155,18 @@ static const char *services_cell(json_object *r, json_object *node)
 	return "";
 }
 
+/* The voting mark of a node without heartbeats shows only that the node voted before they stopped. */
+static const char *vote_text(json_object *node, bool spare)
+{
+	const char *disk = reply_string(node, "disk");
+
+	if (strcmp(disk, "?") == 0)
+		return "?";
+	if (reply_bool(node, "voting"))
+		return strcmp(disk, "DOWN") == 0 ? "?" : "yes";
+	return spare ? "spare" : "no";
+}
+
 /* Fill in the table row for a node, or the column titles if `node` is NULL. */
 static void row_fill(json_object *r, json_object *node, row cells)
 {
@@ -170,10 +182,7 @@ static void row_fill(json_object *r, json_object *node, row cells)
 		[COL_STATE] = state_text(r, node),
 		[COL_DISK] = disk,
 		[COL_MEMBERSHIP] = member ? "member" : "-",
-		[COL_VOTE] = strcmp(disk, "?") == 0	  ? "?"
-			     : reply_bool(node, "voting") ? "yes"
-			     : spare			  ? "spare"
-							  : "no",
+		[COL_VOTE] = vote_text(node, spare),
 		[COL_SCORE] = "-",
 		[COL_SINCE] = "",
 	};

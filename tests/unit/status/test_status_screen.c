@@ -291,11 +291,11 @@ static void quorum_lost(void)
 
 TEST(both_sides_of_a_partition_point_to_the_network, partition)
 {
-	assert_shows("failed now\n    > check the cluster network");
-	assert_shows("n2 is writing heartbeats");
+	assert_shows("failed now\n    > n2 is writing heartbeats");
+	assert_shows("if corosync is running there, check the cluster network");
 	assert_does_not_show("start");
 	quorum_lost();
-	assert_shows("needs 2\n    > check the cluster network");
+	assert_shows("needs 2\n    > n2 is writing heartbeats");
 	assert_does_not_show("start");
 }
 
@@ -313,7 +313,7 @@ TEST(node_that_boots_into_a_partition_is_not_shown_as_failed, partition)
 	snapshot.node[1].state = QD_STATE_INIT;
 	snapshot.initializing = qd_bit(2);
 	assert_shows("n2    initializing");
-	assert_shows("> check the cluster network");
+	assert_shows("if corosync is running there, check the cluster network");
 }
 
 TEST(node_that_has_stepped_down_is_not_to_be_started, partition)
@@ -322,7 +322,7 @@ TEST(node_that_has_stepped_down_is_not_to_be_started, partition)
 	snapshot.node[1].waiting = true;
 	snapshot.node[1].state = QD_STATE_NONE;
 	assert_shows("n2    waiting  ok");
-	assert_shows("> check the cluster network");
+	assert_shows("if corosync is running there, check the cluster network");
 	snapshot.corosync.members |= qd_bit(2);
 	assert_does_not_show("start");
 }
@@ -330,11 +330,12 @@ TEST(node_that_has_stepped_down_is_not_to_be_started, partition)
 TEST(partition_is_not_claimed_without_recent_heartbeats, partition)
 {
 	snapshot.node[1].missed = 5;
-	assert_shows("> check whether n2 is running");
+	assert_shows("> check whether corosync is running on n2");
 	snapshot.node[1].missed = 0;
 	snapshot.failing.error = EIO;
 	quorum_lost();
-	assert_shows("> restore access to the quorum disk, and check whether n2 is running");
+	assert_shows(
+		"> restore access to the quorum disk, and check whether corosync is running on n2");
 }
 
 TEST(only_a_stopped_node_is_to_be_started, partition)
@@ -345,6 +346,38 @@ TEST(only_a_stopped_node_is_to_be_started, partition)
 	snapshot.node[1].state = QD_STATE_NONE;
 	assert_shows("n2    stopped");
 	assert_shows("> run 'systemctl start corosync qdiskd' on n2\n");
+	snapshot.node[1].fencing.state = STATUS_FENCING_RUNS;
+	assert_does_not_show("systemctl start");
+}
+
+TEST(vote_of_a_node_that_has_timed_out_is_unknown, partition)
+{
+	snapshot.node[1].up = false;
+	snapshot.node[1].voting = true;
+	assert_shows("n2    timed-out  DOWN  -         ? ");
+}
+
+TEST(last_node_without_the_disk_announces_the_end_of_its_lease, partition)
+{
+	snapshot.lease_until_ms = NOW_MS + 1;
+	assert_does_not_show("lease");
+	snapshot.io_since_ms = NOW_MS - 5000;
+	assert_shows("WILL LOSE QUORUM when this node's survivor lease ends");
+	snapshot.io_since_ms = 0;
+	snapshot.failing.error = EIO;
+	assert_shows("loses quorum when its survivor lease ends");
+	snapshot.lease_until_ms = NOW_MS;
+	assert_does_not_show("lease");
+}
+
+TEST(end_of_the_lease_is_harmless_if_outage_mode_follows, partition)
+{
+	snapshot.lease_until_ms = NOW_MS + 1;
+	snapshot.failing.error = EIO;
+	snapshot.outage.possible = snapshot.outage.active = true;
+	assert_shows("lease");
+	snapshot.outage.stopped = qd_bit(2);
+	assert_does_not_show("lease");
 }
 
 /* A node that resets itself because of its score has stepped down first. */
@@ -428,7 +461,7 @@ TEST(each_obstacle_in_pacemaker_has_its_own_remedy, setup)
 	assert_shows("> start Pacemaker on n2");
 	cluster->nodes.online |= qd_bit(2);
 	cluster->no_device = qd_bit(2);
-	assert_shows("> configure a fence device for n2");
+	assert_shows("> enable or configure a fence device for n2");
 	cluster->nodes.standby = qd_bit(2);
 	assert_shows("take n2 out of standby");
 }

@@ -252,7 +252,7 @@ TEST(active_node_without_qdiskd_does_not_help_a_node_in_standby, trio)
 }
 
 CASE(unclean_node_blocks_every_recovery, trio, cluster->nodes.unclean = N3, expect(FAILS, "disk "),
-     has(reply, "Pacemaker is still waiting for n3 to be fenced"))
+     has(reply, "Pacemaker reports n3 as unclean"))
 
 TEST(node_with_a_failing_device_is_the_worst_loss, trio)
 {
@@ -271,7 +271,7 @@ CASE(broken_backup_device_does_not_prevent_recovery, pair, device_fails(2),
      has(reply, "although the node can still be fenced"), has(reply, "\"can_fence\": true"))
 
 CASE(node_without_a_device_is_not_recovered, pair, cluster->no_device = N2,
-     expect(FAILS, "master disk "), has(reply, "Pacemaker has no fence device for n2"))
+     expect(FAILS, "master disk "), has(reply, "Pacemaker has no enabled fence device for n2"))
 
 TEST(maintenance_mode_prevents_recovery_and_is_named, pair)
 {
@@ -400,7 +400,7 @@ static void pair_on_one_interface(void)
 CASE(only_failures_that_hit_a_service_interrupt_it, pair_serves_on_n1, expect(SURVIVES, ALL),
      has(reply, "\"n2 keeps quorum with 2 of 3 votes; services interrupted\""),
      has(reply, "\"n1 keeps quorum with 2 of 3 votes\""),
-     has(reply, "\"n1 or n2 keeps quorum with 2 of 3 votes; services interrupted\""))
+     has(reply, "\"n1 or n2 keeps quorum with 2 of 3 votes; services may be interrupted\""))
 CASE(node_with_a_service_is_the_worst_to_lose, trio, cluster->nodes.serving = N3,
      expect(SURVIVES, ALL),
      has(reply, "\"n1 and n2 keep quorum with 4 of 5 votes; services interrupted\""))
@@ -464,7 +464,7 @@ CASE(node_without_the_disk_is_not_fenced_during_a_window, pair_serves_on_n1,
      has(reply, "that node keeps quorum, and is not fenced"))
 CASE(disk_on_the_interface_of_corosync_fails_with_the_network, pair_on_one_interface,
      expect(SURVIVES, ALL),
-     has(reply, "n1 or n2 " PAUSE "; services interrupted; the quorum disk uses eth0 too\""),
+     has(reply, "n1 or n2 " PAUSE "; services may be interrupted; the quorum disk uses eth0 too\""),
      snapshot.outage.possible = false, expect(SURVIVES, ALL),
      has(reply, "except that of the switch"), has(reply, "so BOTH LOSE QUORUM if the switch fails"))
 CASE(fence_delay_endangers_only_a_race, pair_serves_on_n1, snapshot.pacemaker.device_delayed = true,
