@@ -39,7 +39,7 @@ enum {
 /** The reason codes of "started". The values are stored on the disk. */
 enum {
 	QD_STARTED_BOOT = 1, /* the first start since the node booted */
-	QD_STARTED_AGAIN,    /* a later start */
+	QD_STARTED_AGAIN,    /* the event log has an earlier start from the same boot */
 };
 
 /** The reason codes of three other events, whose normal case has the code 0. Stored on the disk. */

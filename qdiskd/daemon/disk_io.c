@@ -9,6 +9,8 @@
 #include "daemon.h"
 #include "disk_reopen.h"
 #include "eventlog.h"
+#include "process.h"
+#include "system/file.h"
 #include "system/log.h"
 
 /* Consecutive successes that end a series of errors. Intermittent errors are thus logged once. */
@@ -153,13 +155,25 @@ static void read_done(struct daemon *d, enum qd_io io, uint32_t latency_us)
 			d->disk.path);
 }
 
+/* Tell later daemons that the event log has a start from this boot. If that fails, they only leave
+ * open whether the machine has rebooted. */
+static void note_start_logged(struct daemon *d)
+{
+	if (!d->events.start_logged)
+		(void)file_replace(HAS_LOGGED_FILE, 0600, FILE_NO_SYNC, "", 0);
+	d->events.start_logged = true;
+}
+
 static void on_io(void *arg, const struct aio_done *done)
 {
 	struct daemon *d = arg;
 	enum qd_io io = io_of(done->result);
 
-	if (eventlog_done(&d->eventlog, done))
+	if (eventlog_done(&d->eventlog, done)) {
+		if (io == QD_IO_OK)
+			note_start_logged(d);
 		return;
+	}
 	if (done->kind != AIO_READ || io != QD_IO_OK)
 		health_update(d, done->kind != AIO_READ, done->result, done->bytes);
 	if (done->kind == AIO_WRITE && io == QD_IO_OK) {

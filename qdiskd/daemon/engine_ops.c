@@ -267,6 +267,15 @@ static int parts_watch(struct daemon *d)
 	return rc;
 }
 
+/* A reader concludes from QD_STARTED_AGAIN that the machine has run since the previous start in the
+ * event log. That would be wrong if the earlier daemons of this boot had no disk. */
+static uint8_t start_reason(bool booted)
+{
+	if (booted)
+		return QD_STARTED_BOOT;
+	return access(HAS_LOGGED_FILE, F_OK) == 0 ? QD_STARTED_AGAIN : 0;
+}
+
 int engine_ops_open(struct daemon *d)
 {
 	_Atomic uint64_t *guard = NULL, *startup = NULL; /* mapped until the process ends */
@@ -314,8 +323,7 @@ int engine_ops_open(struct daemon *d)
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
-	events_begin(d, "started", booted ? QD_STARTED_BOOT : QD_STARTED_AGAIN,
-		     "qdiskd " QD_VERSION " has started");
+	events_begin(d, "started", start_reason(booted), "qdiskd " QD_VERSION " has started");
 	return status_threads_start(&d->status_threads, &d->loop, &d->snapshot,
 				    control_handle_request, d);
 }

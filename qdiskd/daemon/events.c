@@ -286,7 +286,7 @@ static struct qd_eventlog_event event_of(const struct daemon *d, int level, cons
 
 /* ---- Reporting to all destinations ---- */
 
-/* The journal gets the whole record, for 'qdisk-tool why' to read while the disk is unavailable. */
+/* The journal gets the whole record, for 'qdisk-tool why', because it may never reach the disk. */
 static void store_event(struct daemon *d, int level, const char *name, uint32_t node,
 			const char *text, struct qd_event_detail detail)
 {

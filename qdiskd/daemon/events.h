@@ -41,6 +41,7 @@ struct events {
 	uint64_t tick_due_ms;	    /* when the next tick is expected; 0 if unknown */
 	uint64_t errors_since_ms;   /* since when disk I/O has been failing; 0 if it is not */
 	bool errors_reported;
+	bool start_logged; /* the event "started" has reached the quorum disk */
 	uint64_t
 		requested_ms[QD_NODE_MAX]; /* the last "fence-requested" for each node; 0 if none */
 };
@@ -67,7 +68,7 @@ void event_emit(struct daemon *d, int level, const char *name, uint32_t node, co
 
 /**
  * Report the event of a start or a reload, and find out again whether any hooks exist. `reason` is
- * a QD_STARTED_* code, or 0 for a reload.
+ * a QD_STARTED_* code, or 0 if none applies.
  */
 void events_begin(struct daemon *d, const char *name, uint8_t reason, const char *text);
 

@@ -8,9 +8,10 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#define RUN_DIR	     "/run/qdiskd"
-#define HAS_RUN_FILE RUN_DIR "/has-run" /* created by the first daemon after each boot */
-#define PID_FILE     "/run/qdiskd.pid"
+#define RUN_DIR		"/run/qdiskd"
+#define HAS_RUN_FILE	RUN_DIR "/has-run"    /* created by the first daemon after each boot */
+#define HAS_LOGGED_FILE RUN_DIR "/has-logged" /* the event log has a start from this boot */
+#define PID_FILE	"/run/qdiskd.pid"
 
 /** The state of the process. At startup, the owner sets argv, and sets ready_fd to -1. */
 struct process {

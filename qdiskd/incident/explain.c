@@ -22,17 +22,11 @@
 
 #define FENCING "node-fenced fencing-failed self-fenced "
 
-/* Return the name of what fences nodes beside qdiskd. */
-static const char *resource_manager(void)
-{
-	return host_is_proxmox() ? "Proxmox VE" : "Pacemaker";
-}
-
 /* Each title is followed by the names of the nodes. */
 static const struct {
 	const char *name, *title;
 } kinds[] = {
-	[CAUSE_UNKNOWN] = { "unknown", "A failure affected" },
+	[CAUSE_UNKNOWN] = { "unknown", "An interruption affected" },
 	[CAUSE_BLACKOUT] = { "blackout", "Heartbeats ended without a clean stop on" },
 	[CAUSE_PARTITION] = { "partition", "The corosync membership split among" },
 	[CAUSE_DISK_OUTAGE] = { "disk-outage", "The quorum disk was unavailable to" },
@@ -252,7 +246,7 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		   *about = event_is(e, "node-timed-out ") ? "before" : "at about";
 
 	if (restart) {
-		ADD(" qdiskd on %s crashed, hung or was killed, and started again at %s. The machine did not reboot.",
+		ADD(" qdiskd on %s started again at %s, with no record of a clean stop. The machine did not reboot.",
 		    name, TIME(restart->at_ms));
 		return;
 	}
@@ -262,8 +256,7 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		return;
 	}
 	if (was_outvoted(i, c)) {
-		ADD(" The heartbeats of %s stopped afterward, as they do if %s fences it.", name,
-		    resource_manager());
+		ADD(" The heartbeats of %s stopped afterward.", name);
 		return;
 	}
 	if (event_is(e, "fencing-decided "))
@@ -273,11 +266,9 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		ADD(" %s writes no heartbeats but is still a corosync member, as after the loss of its storage path or a hang of qdiskd.",
 		    name);
 	else if (e->left & c->nodes)
-		ADD(" %s left the corosync membership at %s; the node or the network failed.", name,
-		    TIME(e->at_ms));
+		ADD(" %s left the corosync membership at %s.", name, TIME(e->at_ms));
 	else if (event_is(e, SILENCE))
-		ADD(" the heartbeats of %s stopped %s %s, as after a power failure, a crash, a reset or the loss of its storage path.",
-		    name, about, START(e));
+		ADD(" the heartbeats of %s stopped %s %s.", name, about, START(e));
 	else if (e->unclean_start)
 		ADD(" qdiskd started on %s at %s, with no record of how its previous run ended.",
 		    name, TIME(e->at_ms));
@@ -294,7 +285,7 @@ static void explain_partition(const struct incident *i, const struct cause *c, c
 		ADD(" %s lost the network link (no carrier); corosync split at %s.",
 		    NAMES(c->unlinked), TIME(c->event->at_ms));
 	else if (c->guess)
-		ADD(" %s left the corosync membership at %s while still writing heartbeats, as after a network failure.",
+		ADD(" %s left the corosync membership at %s while still writing heartbeats.",
 		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
 	else
 		ADD(" A network partition separated %s from %s at %s.", NAMES(side),
@@ -492,65 +483,6 @@ static void describe_reaction(const struct incident *i, uint32_t id, char *text)
 		ADD(" %s read its eviction and began to rejoin, without a reset.", NAME(id));
 }
 
-/* Return true if the incident ends with the node in a state for which Pacemaker fences it. */
-static bool is_due_for_fencing(const struct incident *i, uint32_t id)
-{
-	bool away = false, failed = false;
-
-	for_each_event (e, i) {
-		away = qd_has(e->left, id) || (away && !qd_has(e->joined, id));
-		if (e->data.writer == id && event_is(e, "node-fenced "))
-			away = false; /* the node has won against the side that had lost it */
-		if (e->data.node != id)
-			continue;
-		if (event_is(e, "corosync-lost corosync-killed node-dead fence-requested "))
-			failed = true;
-		else if (event_is(e, "corosync-back node-back started "))
-			failed = false;
-	}
-	return away || failed;
-}
-
-/* Return true if the records show that fencing was suspended throughout the incident. */
-static bool fencing_was_suspended(const struct incident *i)
-{
-	const struct timeline_event *events = i->timeline->event;
-	qd_mask witnesses = 0;
-
-	for (uint32_t at = 0; at <= i->last; at++) {
-		if (at < i->first && event_is(&events[at], "fencing-suspended "))
-			witnesses |= qd_bit(events[at].data.writer);
-		else if (event_is(&events[at], "fencing-resumed "))
-			witnesses = 0;
-		else if (event_is(&events[at], "started "))
-			witnesses &= ~qd_bit(events[at].data.writer);
-	}
-	return (witnesses & nodes_running_before(i->timeline, &events[i->first])) != 0;
-}
-
-/*
- * qdiskd learns of a fencing only when it is complete, and not of every one. The lack of a record
- * therefore proves nothing, so name those of the `nodes` that may be affected.
- */
-static void describe_possible_fencing(const struct incident *i, qd_mask nodes, char *text)
-{
-	qd_mask rebooted = 0, due = 0;
-
-	for_each_node (id, nodes & ~incident_nodes(i, FENCING
-						   "fence-confirmed fence-reported stopping ")) {
-		const struct timeline_event *start = incident_event(i, id, "started ");
-
-		if (start && start->unclean_start && start->data.detail.reason == QD_STARTED_BOOT)
-			rebooted |= has_left(i, id) ? qd_bit(id) : 0;
-		else if (is_due_for_fencing(i, id))
-			due |= qd_bit(id);
-	}
-	if (rebooted)
-		ADD(" %s may have fenced %s.", resource_manager(), NAMES(rebooted));
-	if (due)
-		ADD(" Fencing of %s may be in progress or complete.", NAMES(due));
-}
-
 static void describe_effects(const struct incident *i, char *text)
 {
 	const qd_mask nodes = timeline_nodes(i->timeline);
@@ -569,8 +501,6 @@ static void describe_effects(const struct incident *i, char *text)
 		describe_removal(i, id, text);
 		describe_reaction(i, id, text);
 	}
-	if (!fencing_was_suspended(i))
-		describe_possible_fencing(i, incident_affected(i) & ~kept, text);
 }
 
 /* ---- The remedy ---- */
@@ -599,11 +529,9 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 			ADD(" Run `journalctl -u qdiskd` on %s.", names);
 		else if (is_silent_member(i, c))
 			ADD(" Run `qdisk-tool why` on %s.", names);
-		else if (fenced_nodes(i) & c->nodes)
-			ADD(" Read the journal of %s (`journalctl -b -1 -e` after a reboot).",
-			    names);
 		else
-			ADD(" Read the journal of %s, and run `%s`.", names, history);
+			ADD(" See `%s` and the journal of %s (`journalctl -b -1 -e` after a reboot).",
+			    history, names);
 		break;
 	case CAUSE_BLACKOUT:
 		ADD(" Read each node's journal (`journalctl -b -1 -e` after a reboot).");
@@ -613,7 +541,7 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 			ADD(" Check the cable, network adapter and switch port of %s.",
 			    NAMES(c->unlinked));
 		else
-			ADD(" Check the switches and firewalls, and run `corosync-cfgtool -s`.");
+			ADD(" Run `corosync-cfgtool -s` on each node; if corosync runs, check the switches and firewalls.");
 		break;
 	case CAUSE_DISK_OUTAGE:
 	case CAUSE_DISK_ACCESS:
@@ -647,7 +575,10 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 	}
 }
 
-/* Return the cause to advise on. A node's lost link also explains the failure of its heuristic. */
+/*
+ * Return the cause to advise on. A node's lost link also explains the failure of its heuristic. A
+ * clean stop needs no remedy, so any other cause takes precedence.
+ */
 static const struct cause *cause_to_remedy(const struct causes *all)
 {
 	const struct cause *first = main_cause(all);
@@ -657,6 +588,8 @@ static const struct cause *cause_to_remedy(const struct causes *all)
 			return c;
 		if (first->kind == CAUSE_HEURISTIC && (c->unlinked & first->nodes))
 			return c;
+		if (first->kind == CAUSE_STOP || first->kind == CAUSE_CLUSTER_STOP)
+			first = c;
 	}
 	return first;
 }

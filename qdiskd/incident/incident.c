@@ -134,12 +134,27 @@ struct grouping {
 		[QD_NODE_MAX]; /* from when a lost node counts as back; 0 if it is not */
 };
 
+/* Return true if the event ends the records of a node that has lacked the disk since the newest
+ * incident's first loss. first_event() deals with a fault that began later. */
+static bool ends_without_disk(const struct grouping *g, const struct timeline_event *e)
+{
+	const struct timeline *s = g->list[g->count - 1].timeline;
+	const struct timeline_event *fault = &s->event[g->health.faulty_since[e->data.writer - 1]];
+
+	if (!event_is(e, "last-heartbeat ") || !qd_has(g->health.faulty, e->data.writer))
+		return false;
+	return (fault->conditions & LACKS_DISK) &&
+	       timeline_event_start_ms(fault) <= g->first_loss_ms + SAME_CAUSE_MS;
+}
+
 /* Return true if the event reports a loss that the newest incident does not contain yet. */
 static bool is_further_loss(const struct grouping *g, const struct timeline_event *e)
 {
 	const uint64_t at_ms = timeline_event_start_ms(e);
 
 	if (!g->lost || e->unclean_start || at_ms <= g->first_loss_ms + SAME_CAUSE_MS)
+		return false;
+	if (ends_without_disk(g, e))
 		return false;
 
 	/* The nodes of a cluster are often stopped one after another. */

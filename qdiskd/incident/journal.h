@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Reads the local daemon's events from the systemd journal, while the quorum disk is unavailable. */
+/* Reads the local daemon's events from the systemd journal. */
 #ifndef QD_INCIDENT_JOURNAL_H
 #define QD_INCIDENT_JOURNAL_H
 

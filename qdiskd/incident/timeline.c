@@ -40,6 +40,80 @@ static void add_logged_events(struct timeline *s, const struct qd_label *label,
 	}
 }
 
+/* ---- Events that only the journal has ---- */
+
+/* Return true if the timeline has this event. The journal and the disk number it differently. */
+static bool has_event(const struct timeline *s, const struct qd_eventlog_event *e)
+{
+	for (uint32_t i = 0; i < s->count; i++) {
+		const struct qd_eventlog_event *o = &s->event[i].data;
+
+		if (o->wall_ms == e->wall_ms && o->writer == e->writer && o->node == e->node &&
+		    strcmp(o->name, e->name) == 0 && strcmp(o->text, e->text) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Return the last event of the same writer that is not later than `e`, or NULL. */
+static const struct qd_eventlog_event *event_before(const struct timeline *s,
+						    const struct qd_eventlog_event *e)
+{
+	const struct qd_eventlog_event *last = NULL;
+
+	for (uint32_t i = 0; i < s->count; i++) {
+		const struct qd_eventlog_event *o = &s->event[i].data;
+
+		if (o->writer == e->writer && o->wall_ms <= e->wall_ms &&
+		    (!last || o->number > last->number))
+			last = o;
+	}
+	return last;
+}
+
+/*
+ * Insert an event into its writer's sequence, and renumber the later ones. If the journal lacks the
+ * preceding event, leave a gap, so that nothing is claimed about that time. An event from before the
+ * start of the event log is left out: it has been overwritten, or belongs to an earlier disk.
+ */
+static void event_insert(struct timeline *s, struct qd_eventlog_event e, bool follows_gap)
+{
+	const struct qd_eventlog_event *before = event_before(s, &e);
+	const uint32_t step = follows_gap ? 2 : 1;
+
+	if (!before)
+		return;
+	for (uint32_t i = 0; i < s->count; i++) {
+		struct qd_eventlog_event *o = &s->event[i].data;
+
+		if (o->writer != e.writer || o->number <= before->number)
+			continue;
+		if (o->number == before->number + 1 && o->lost)
+			o->lost--;
+		o->number += step;
+	}
+	e.number = before->number + step;
+	*event_add(s) = e;
+}
+
+/* Only an event that both sources have shows that the journal is that of a node of this disk. */
+static void add_journal_events(struct timeline *s, const struct timeline *journal)
+{
+	uint32_t writer = 0, previous = 0;
+
+	for (uint32_t i = journal->count; i > 0 && !writer; i--) {
+		if (has_event(s, &journal->event[i - 1].data))
+			writer = journal->event[i - 1].data.writer;
+	}
+	for (uint32_t i = 0; i < journal->count; i++) {
+		const struct qd_eventlog_event *e = &journal->event[i].data;
+
+		if (e->writer == writer && !has_event(s, e))
+			event_insert(s, *e, /* follows_gap */ e->number != previous + 1);
+		previous = e->number;
+	}
+}
+
 /* ---- Events derived from the slots ---- */
 
 /*
@@ -285,18 +359,21 @@ static int by_time(const void *one, const void *other)
 /* ---- Building and querying the timeline ---- */
 
 int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes,
-		   uint32_t local_id, struct timeline *ret)
+		   uint32_t local_id, const struct timeline *journal, struct timeline *ret)
 {
 	struct timeline *s = ret;
 
 	*s = (struct timeline){ .count = 0 };
-	s->event = calloc(1 + (size_t)area->slots * PER_SLOT + (size_t)nodes * QD_EVENTLOG_EVENTS,
+	s->event = calloc(1 + (size_t)area->slots * PER_SLOT + (size_t)nodes * QD_EVENTLOG_EVENTS +
+				  (journal ? journal->count : 0),
 			  sizeof(*s->event));
 	if (!s->event)
 		return -ENOMEM;
 	for (uint32_t id = 1; id <= nodes && eventlog; id++)
 		add_logged_events(s, &area->label, eventlog + (size_t)(id - 1) * QD_EVENTLOG_BYTES,
 				  id);
+	if (journal)
+		add_journal_events(s, journal);
 	read_slots(s, area);
 	for (uint32_t i = 0; i < s->count; i++) {
 		uint32_t writer = s->event[i].data.writer;
@@ -338,14 +415,13 @@ static void add_last_heartbeat(struct timeline *s, uint32_t id, const struct tim
 		at_ms = e->at_ms > at_ms ? e->at_ms : at_ms;
 	}
 	if (!ended)
-		s->event[s->count++] = (struct timeline_event){
-			.at_ms = at_ms,
-			.data = { .writer = (uint8_t)id,
-				  .node = (uint8_t)id,
-				  .level = 4,
-				  .name = "last-heartbeat",
-				  .text = "last record of this daemon on the quorum disk" }
-		};
+		s->event[s->count++] =
+			(struct timeline_event){ .at_ms = at_ms,
+						 .data = { .writer = (uint8_t)id,
+							   .node = (uint8_t)id,
+							   .level = 4,
+							   .name = "last-heartbeat",
+							   .text = "last record of this daemon" } };
 }
 
 /* Return true if the node's last cycle is overdue, by the local clock or by the record of a peer. */
@@ -361,6 +437,24 @@ static bool has_timed_out(const struct timeline *s, uint32_t id)
 	return due_ms + SAME_MS < s->now_ms;
 }
 
+/*
+ * Return the start that followed the previous daemon of the node's cycle history, or NULL. That is
+ * the last start, unless the journal has added daemons that ran without the disk.
+ */
+static const struct timeline_event *start_after_previous(const struct timeline *s, uint32_t id)
+{
+	const struct timeline_event *start = NULL;
+
+	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
+		if (e->data.writer != id || !event_is(e, "started "))
+			continue;
+		start = e;
+		if (e->at_ms / 1000 > s->node[id - 1].previous.at_ms / 1000)
+			break;
+	}
+	return start;
+}
+
 void timeline_finish(struct timeline *s, uint64_t now_ms, qd_mask running)
 {
 	const struct timeline_event *end = s->event + s->count;
@@ -370,10 +464,8 @@ void timeline_finish(struct timeline *s, uint64_t now_ms, qd_mask running)
 	node_states_derive(s);
 	for (uint32_t id = 1; id <= QD_NODE_MAX && !s->from_journal; id++) {
 		const struct timeline_node *n = &s->node[id - 1];
-		const struct timeline_event *start = NULL;
+		const struct timeline_event *start = start_after_previous(s, id);
 
-		for (const struct timeline_event *e = s->event; e < end; e++)
-			start = e->data.writer == id && event_is(e, "started ") ? e : start;
 		if (start && start->unclean_start && n->previous.at_ms &&
 		    n->previous.at_ms < start->at_ms)
 			add_last_heartbeat(s, id, start, n->previous.at_ms);
@@ -398,7 +490,8 @@ static uint32_t nodes_of(const struct tool_area *area)
 	return last;
 }
 
-int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeline *ret)
+int timeline_read(const struct tool_area *area, uint32_t local_id, const struct timeline *journal,
+		  struct timeline *ret)
 {
 	uint32_t nodes = qd_eventlog_fits(area->size, &area->label) ? nodes_of(area) : 0;
 	uint8_t *eventlog = nodes ? malloc((size_t)nodes * QD_EVENTLOG_BYTES) : NULL;
@@ -409,7 +502,7 @@ int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeli
 		rc = discover_read_within(area->path, TOOL_READ_DEADLINE_MS, QD_EVENTLOG_OFFSET,
 					  eventlog, (size_t)nodes * QD_EVENTLOG_BYTES);
 	if (rc == 0)
-		rc = timeline_build(area, eventlog, nodes, local_id, ret);
+		rc = timeline_build(area, eventlog, nodes, local_id, journal, ret);
 	free(eventlog);
 	if (rc == 0)
 		return TOOL_OK;

@@ -56,10 +56,13 @@ struct timeline {
  * @param area      the label and slots, from tool_area_read()
  * @param local_id  the node whose clock is the reference. If this is 0, or if that node has
  *                  recorded no event, the lowest node ID that has recorded one is used.
+ * @param journal   the result of journal_read(), or NULL. It supplies the local events that never
+ *                  reached the disk.
  * @param[out] ret  release it with timeline_free(), even after an error
  * @return TOOL_OK, or TOOL_DEVICE after printing the reason to standard error
  */
-int timeline_read(const struct tool_area *area, uint32_t local_id, struct timeline *ret);
+int timeline_read(const struct tool_area *area, uint32_t local_id, const struct timeline *journal,
+		  struct timeline *ret);
 
 /** Free the events of a timeline. Calling this twice is harmless. */
 void timeline_free(struct timeline *timeline);
@@ -71,7 +74,7 @@ void timeline_free(struct timeline *timeline);
  * @return 0 or -ENOMEM
  */
 int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32_t nodes,
-		   uint32_t local_id, struct timeline *ret);
+		   uint32_t local_id, const struct timeline *journal, struct timeline *ret);
 
 /**
  * Prepare a timeline for analysis. This adds the event "last-heartbeat" for each daemon whose

@@ -341,16 +341,14 @@ static int disk_read(const struct options *o, const struct why *why, struct tool
 }
 
 /* Replace the timeline with the journal's. Return false, changing nothing, if that has no events. */
-static bool journal_use(const struct why *why, struct tool_area *area, struct timeline *timeline)
+static bool journal_use(const struct why *why, struct timeline *journal, struct tool_area *area,
+			struct timeline *timeline)
 {
-	static struct timeline journal; /* large */
-
-	if (journal_read(&journal) != 0 || journal.count == 0) {
-		timeline_free(&journal);
+	if (journal->count == 0)
 		return false;
-	}
 	timeline_free(timeline);
-	*timeline = journal;
+	*timeline = *journal;
+	journal->event = NULL; /* the timeline owns the events now */
 	area->label.cluster[0] = '\0';
 	qd_text_add(area->label.cluster, sizeof(area->label.cluster), "%s",
 		    reply_string(why->status, "cluster"));
@@ -369,26 +367,31 @@ static bool daemon_lacks_disk(json_object *status)
 	       reply_number(status, "latency.in_flight_ms") > HUNG_MS;
 }
 
-/* Read the events from the quorum disk or, if that fails or lacks the newest, from the journal. */
-static int events_read(const struct options *o, const struct why *why, struct tool_area *area,
-		       struct timeline *timeline)
+/*
+ * Read the events from the quorum disk and the journal, or from the journal alone while the disk is
+ * unavailable. The caller must free `journal`.
+ */
+static int events_read(const struct options *o, const struct why *why, struct timeline *journal,
+		       struct tool_area *area, struct timeline *timeline)
 {
+	const bool local =
+		!o->where || why->status; /* else the journal may be about another disk */
 	int rc;
 
+	if (local && journal_read(journal) != 0)
+		return tool_error(TOOL_NO, "out of memory");
 	if (daemon_lacks_disk(why->status) && !wants_cycles(why) &&
-	    journal_use(why, area, timeline))
+	    journal_use(why, journal, area, timeline))
 		return TOOL_OK;
 	rc = disk_read(o, why, area);
 	if (rc == TOOL_OK)
 		rc = timeline_read(area,
 				   why->status ? (uint32_t)reply_factor(why->status, "node_id")
 					       : why->corosync.node_id,
-				   timeline);
-	if (rc == TOOL_OK || wants_cycles(why))
+				   journal, timeline);
+	if (rc == TOOL_OK || wants_cycles(why) || !local)
 		return rc;
-	if (o->where && !why->status)
-		return rc; /* the journal may be about another disk */
-	if (journal_use(why, area, timeline))
+	if (journal_use(why, journal, area, timeline))
 		return TOOL_OK;
 	return tool_error(
 		rc,
@@ -413,9 +416,11 @@ static void host_facts_add(const struct qd_cs_config *corosync, const struct too
 static int records_read(const struct options *o, const struct why *why, struct tool_area *area,
 			struct timeline *timeline)
 {
-	const int rc = events_read(o, why, area, timeline);
+	struct timeline journal = { .count = 0 };
+	const int rc = events_read(o, why, &journal, area, timeline);
 	const char *path = area->path[0] ? area->path : reply_string(why->status, "device");
 
+	timeline_free(&journal);
 	if (rc != TOOL_OK)
 		return rc;
 	timeline->storage = path[0] && !is_device(path) ? STORAGE_FILE : STORAGE_DEVICE;

@@ -84,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	area.bytes = calloc(17, QD_SLOT_BYTES);
 	MUST(eventlog && area.bytes);
 	fill(&f, eventlog);
-	MUST(timeline_build(&area, eventlog, NODES, local_id, &timeline) == 0);
+	MUST(timeline_build(&area, eventlog, NODES, local_id, NULL, &timeline) == 0);
 	timeline_finish(&timeline, UINT64_MAX / 2, 0);
 	for (uint32_t i = 1; i < timeline.count; i++)
 		MUST(timeline.event[i - 1].at_ms <= timeline.event[i].at_ms);

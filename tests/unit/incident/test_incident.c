@@ -184,7 +184,7 @@ TEST(loss_of_quorum_during_a_disk_outage_is_reported_with_the_outage, pair)
 	membership(471, 1, 1, true);
 	assert_causes(1, "disk-outage, disk-outage+unknown");
 	has(title, "quorum disk");
-	has(text, "the node or the network failed");
+	has(text, "n2 left the corosync membership at 22:20:00.");
 	has(text, "n1 had no quorum from 22:20:00 to 22:21:11.");
 }
 
@@ -233,7 +233,7 @@ TEST(killed_daemon_is_not_taken_for_a_power_failure, pair)
 	start(102, 1, QD_STARTED_AGAIN);
 	membership(102, 1, 3, true);
 	assert_causes(3, "unknown");
-	has(text, "qdiskd on n1 crashed, hung or was killed, and started again at 22:15:02.");
+	has(text, "qdiskd on n1 started again at 22:15:02, with no record of a clean stop.");
 	has(text, "n2 kept quorum.\nAction: Run `journalctl -u qdiskd` on n1.");
 }
 
@@ -247,15 +247,15 @@ TEST(member_without_heartbeats_is_not_taken_for_a_power_failure, pair)
 	has(text, "Action: Run `qdisk-tool why` on n1.");
 }
 
-TEST(node_that_has_rebooted_and_rejoined_may_have_been_fenced, pair)
+TEST(reboot_of_unknown_cause_leads_to_the_fencing_history, pair)
 {
 	dies(100, 1, 2);
 	membership(106, 2, 2, true);
 	start(120, 1, QD_STARTED_BOOT);
 	timeline.members = 3;
 	assert_causes(3, "unknown");
-	has(text, "as after a power failure");
-	has(text, "Pacemaker may have fenced n1.");
+	lacks(text, "power failure");
+	has(text, "stonith_admin --history");
 }
 
 TEST(end_of_the_loser_of_a_partition_is_not_taken_for_a_power_failure, pair)
@@ -267,20 +267,41 @@ TEST(end_of_the_loser_of_a_partition_is_not_taken_for_a_power_failure, pair)
 	dies(102, 2, 1);
 	put(105, 1, "node-evicted", 2);
 	assert_causes(1, "partition+unknown");
-	lacks(text, "power failure");
-	has(text, "Fencing of n2 may be in progress or complete.");
+	has(text, "The heartbeats of n2 stopped afterward.");
 }
 
-static void fencing_is_suspended(void)
+TEST(blackout_is_recognized_after_a_boot_without_the_disk, pair)
 {
-	pair();
-	put(1, 1, "fencing-suspended", 1);
+	heartbeats_until(100, 1);
+	heartbeats_until(100, 2);
+	start(400, 1, QD_STARTED_BOOT);
+	put(420, 1, "started", 1);
+	assert_causes(1, "blackout?");
+	has(text, "end at about 22:15:00");
 }
 
-CASE(suspended_fencing_is_not_called_possible, fencing_is_suspended, dies(100, 2, 1),
-     assert_causes(1, "unknown"), lacks(text, "Fencing of"))
-CASE(resumed_fencing_is_called_possible, fencing_is_suspended, put(2, 1, "fencing-resumed", 1),
-     dies(100, 2, 1), assert_causes(1, "unknown"), has(text, "Fencing of n2 may be"))
+static void last_node_loses_the_disk_and_is_reset(double at_s)
+{
+	put(100, 2, "stopping", 2);
+	membership(101, 1, 1, true);
+	heartbeats_until(at_s, 1);
+	put(at_s + 1, 1, "disk-errors", 1);
+	state[0].flags = QD_EVENT_CONNECTED;
+	put(at_s + 40, 1, "quorum-lost", 1);
+	start(at_s + 240, 1, QD_STARTED_BOOT);
+}
+
+CASE(reset_is_explained_by_a_disk_failure_soon_after_a_stop, pair,
+     last_node_loses_the_disk_and_is_reset(105), assert_causes(1, "stop+disk-access"),
+     has(text, "n1 lost quorum"))
+
+CASE(reset_is_explained_by_a_disk_failure_long_after_a_stop, pair,
+     last_node_loses_the_disk_and_is_reset(140), assert_causes(1, "stop, disk-access"),
+     has(text, "n1 lost quorum"))
+
+CASE(clean_stop_does_not_hide_the_remedy_for_a_fault, pair, put(100, 2, "stopping", 2),
+     put(102, 1, "disk-lost", 1), put(140, 1, "quorum-lost", 1),
+     assert_causes(1, "stop+disk-access"), has(text, "Action: Check the storage"))
 
 /* The command runs on n1, whose first daemon since the boot started at this time. */
 static void n1_times_out(double up_since_s)
@@ -290,18 +311,18 @@ static void n1_times_out(double up_since_s)
 	assert_causes(2, "unknown");
 }
 
-CASE(local_machine_has_not_lost_power, pair, n1_times_out(0), lacks(text, "power"),
+CASE(local_machine_has_not_lost_power, pair, n1_times_out(0), lacks(text, "Unknown"),
      has(text, "the machine kept running"), has(text, "Run `journalctl -u qdiskd` on n1."))
 
 CASE(local_machine_that_booted_later_may_have_lost_power, pair, n1_times_out(200),
-     has(text, "power failure"))
+     has(text, "Unknown: the heartbeats of n1 stopped"))
 
 CASE(end_of_all_daemons_is_no_blackout_on_a_machine_that_kept_running, pair,
      timeline.node[0].up_since_ms = ms(0), heartbeats_until(100, 1), heartbeats_until(100, 2),
      assert_causes(0, "unknown+unknown"))
 
 CASE(member_whose_heartbeats_resumed_has_not_lost_power, pair, put(106, 2, "node-timed-out", 1),
-     put(120, 2, "node-back", 1), assert_causes(3, "unknown"), lacks(text, "power"))
+     put(120, 2, "node-back", 1), assert_causes(3, "unknown"), lacks(text, "Unknown"))
 
 CASE(neither_an_early_return_nor_the_local_boot_hides_a_blackout, pair,
      timeline.node[1].up_since_ms = ms(149), heartbeats_until(100, 1), heartbeats_until(100, 2),
@@ -310,7 +331,7 @@ CASE(neither_an_early_return_nor_the_local_boot_hides_a_blackout, pair,
 
 CASE(node_that_left_but_did_not_boot_has_not_lost_power, pair, dies(100, 1, 2),
      membership(106, 2, 2, true), start(120, 1, QD_STARTED_AGAIN), assert_causes(3, "unknown"),
-     lacks(text, "power"))
+     lacks(text, "Unknown"))
 
 static void member_is_declared_dead(double at_s)
 {
@@ -321,23 +342,21 @@ static void member_is_declared_dead(double at_s)
 }
 
 CASE(dead_node_that_remains_a_member_has_not_lost_power, pair, member_is_declared_dead(19980),
-     lacks(text, "power"), has(text, "Fencing of n1 may be in progress"))
+     has(text, "is still a corosync member"))
 
 CASE(dead_node_that_corosync_may_still_remove_may_have_lost_power, pair,
-     member_is_declared_dead(19994), has(text, "power failure"))
+     member_is_declared_dead(19994), has(text, "Unknown: the heartbeats of n1 stopped"))
 
-CASE(fencing_may_follow_the_end_of_corosync, pair, put(100, 2, "corosync-lost", 2),
-     assert_causes(3, "corosync"), has(text, "Fencing of n2 may be in progress"))
-
-TEST(fencing_may_be_in_progress_while_the_loser_writes_heartbeats, pair)
+TEST(fencing_is_not_mentioned_without_a_record, pair)
 {
 	membership(100, 1, 1, true);
 	membership(100, 2, 2, false);
 	assert_causes(3, "partition");
-	has(text, "n2 lost quorum at 22:15:00. Fencing of n2 may be in progress");
+	has(text, "n2 lost quorum at 22:15:00.");
+	lacks(text, "enc");
 }
 
-TEST(winner_with_an_incomplete_log_is_not_due_for_fencing, pair)
+TEST(partition_is_recognized_despite_an_incomplete_log, pair)
 {
 	membership(100, 1, 1, true);
 	membership(100.1, 2, 2, false);
@@ -345,12 +364,7 @@ TEST(winner_with_an_incomplete_log_is_not_due_for_fencing, pair)
 	state[0].lost = 2;
 	put(110, 1, "node-fenced", 2);
 	assert_causes(1, "partition");
-	lacks(text, "Fencing of n1");
 }
-
-CASE(fencing_of_one_node_does_not_hide_that_of_another, trio, dies(100, 2, 1), dies(100, 3, 1),
-     put(105, 1, "node-fenced", 2), assert_causes(1, "unknown+unknown"),
-     has(text, "Fencing of n3 may be in progress"))
 
 CASE(fencing_is_not_mentioned_after_a_harmless_fault, pair, put(100, 2, "disk-hangs", 2),
      assert_causes(3, "disk-access"), lacks(text, "encing"))

@@ -15,7 +15,8 @@
 #define NIGHT 1700000000u
 
 static struct tool_area area;
-static struct timeline timeline;
+static struct timeline timeline, journal;
+static struct timeline_event journal_events[8];
 static uint8_t event_log[NODES * QD_EVENTLOG_BYTES];
 static uint32_t numbers[NODES];
 static char *text;
@@ -33,6 +34,7 @@ static void begin(void)
 	test_after(end);
 	setenv("TZ", "UTC", 1);
 	memset(event_log, 0, sizeof(event_log));
+	journal = (struct timeline){ .event = journal_events };
 	memset(numbers, 0, sizeof(numbers));
 	area = (struct tool_area){ .path = "/dev/quorum",
 				   .size = 8 << 20,
@@ -66,7 +68,7 @@ static void assert_timeline(uint32_t me, const char *wanted)
 	char all[512] = "";
 
 	timeline_free(&timeline);
-	assert_int_equal(timeline_build(&area, event_log, NODES, me, &timeline), 0);
+	assert_int_equal(timeline_build(&area, event_log, NODES, me, &journal, &timeline), 0);
 	for (uint32_t i = 0; i < timeline.count; i++)
 		(void)snprintf(all + strlen(all), sizeof(all) - strlen(all), "%s%s", i ? " " : "",
 			       timeline.event[i].data.name);
@@ -89,6 +91,47 @@ static void show(uint64_t since_s, int wanted)
 CASE(timeline_is_in_chronological_order, begin, put(1, NIGHT + 3, "c", 2, 0),
      put(2, NIGHT + 1, "a", 1, 0), put(1, NIGHT + 4, "d", 2, 0), put(2, NIGHT + 2, "b", 1, 0),
      assert_timeline(1, "a b c d"))
+
+/* Add an event of node 1 to the journal, in which each daemon numbers its events from 1. */
+static void journal_put(uint32_t number, uint32_t at_s, const char *name)
+{
+	struct qd_eventlog_event *e = &journal.event[journal.count++].data;
+
+	*e = (struct qd_eventlog_event){
+		.number = number, .writer = 1, .node = 1, .wall_ms = at_s * 1000ull
+	};
+	(void)snprintf(e->name, sizeof(e->name), "%s", name);
+	(void)snprintf(e->text, sizeof(e->text), "%s", name);
+}
+
+TEST(journal_adds_only_the_events_that_never_reached_the_disk, begin)
+{
+	put(1, NIGHT, "a", 0, 0);
+	put(1, NIGHT + 90, "d", 0, 0);
+	journal_put(6, NIGHT - 10, "overwritten");
+	journal_put(7, NIGHT, "a");
+	journal_put(8, NIGHT + 10, "b");
+	journal_put(9, NIGHT + 10, "c");
+	journal_put(1, NIGHT + 90, "d");
+	assert_timeline(1, "a b c d");
+	for (uint32_t i = 0; i < timeline.count; i++)
+		assert_int_equal(timeline.event[i].data.number, i + 1);
+}
+
+CASE(journal_of_another_cluster_is_ignored, begin, put(1, NIGHT, "a", 0, 0),
+     journal_put(1, NIGHT + 1, "a"), assert_timeline(1, "a"))
+
+TEST(state_is_unknown_across_a_gap_in_the_journal, begin)
+{
+	put(1, NIGHT, "a", 0, 0);
+	journal_put(1, NIGHT, "a");
+	journal_put(2, NIGHT + 10, "b");
+	journal_put(4, NIGHT + 20, "d");
+	assert_timeline(1, "a b d");
+	timeline_finish(&timeline, (NIGHT + 30) * 1000ull, 0);
+	assert_int_equal(timeline.event[0].until_ms, timeline.event[1].at_ms);
+	assert_int_equal(timeline.event[1].until_ms, timeline.event[1].at_ms);
+}
 
 /* Node 3 compares itself with node 2 only, whose clock is wrong, too. */
 TEST(clocks_are_compared_over_others, begin)
@@ -134,7 +177,7 @@ TEST(ring_tells_the_last_events, begin)
 {
 	for (uint32_t i = 1; i <= 300; i++)
 		put(1, NIGHT + i, "x", 0, 0);
-	assert_int_equal(timeline_build(&area, event_log, NODES, 1, &timeline), 0);
+	assert_int_equal(timeline_build(&area, event_log, NODES, 1, NULL, &timeline), 0);
 	assert_int_equal(timeline.count, QD_EVENTLOG_EVENTS);
 	assert_int_equal(timeline.event[0].data.number, 300 - QD_EVENTLOG_EVENTS + 1);
 }
@@ -202,7 +245,7 @@ TEST(damaged_and_foreign_events_are_counted, begin)
 }
 
 CASE(missing_event_log_is_reported_on_small_disk, begin, area.size = 4 << 20,
-     is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO),
+     is(timeline_build(&area, NULL, 0, 1, NULL, &timeline), 0), show(0, TOOL_NO),
      assert_string_equal(text, "! /dev/quorum is smaller than 5 MiB and has no event log, so "
 			       "most events are unknown\n"))
 
@@ -214,7 +257,7 @@ CASE(clock_that_was_set_back_unnoticed_is_reported, begin, put(1, NIGHT + 100, "
      has(text, "\n! node 1: its events are out of order"))
 
 CASE(missing_event_log_is_reported_on_a_disk_of_cman, begin, area.label.has_ext = false,
-     is(timeline_build(&area, NULL, 0, 1, &timeline), 0), show(0, TOOL_NO))
+     is(timeline_build(&area, NULL, 0, 1, NULL, &timeline), 0), show(0, TOOL_NO))
 
 TEST(slot_supplies_a_fencing_and_a_clean_stop, begin)
 {

@@ -140,6 +140,37 @@ journal_is_used_while_the_disk_fails() { death_during_outage 1 err; }
 journal_is_used_while_the_disk_hangs() { death_during_outage 1 hang rw; }
 journal_is_used_while_only_writes_fail() { death_during_outage 2 err w; }
 
+crash_of_the_daemon_is_not_taken_for_a_reboot() {
+	cluster_restore
+	qdiskd_kill 2
+	qdiskd_start 2
+	await 180 all_agree
+	explanation_is 1 'qdiskd on n2 started again .* The machine did not reboot' n2
+}
+
+# Killing the daemon discards its queued events as a reset would, but keeps the volatile journal.
+end_of_the_lease_is_announced_and_explained() {
+	local announced='any(.problems[]; .name == "lease")'
+	journal_start 1
+	cluster_restore
+	qdiskd_stop 2
+	corosync_stop 2
+	await 180 node_quorate 1 1
+	nap 3 # the node takes the lease with its next heartbeats
+	status_is 1 "$announced" false
+	lun_all err rw
+	await 30 status_is 1 "$announced" true
+	await 180 recorded 1 quorum-lost
+	status_is 1 "$announced" false
+	qdiskd_kill 1
+	lun_all ok
+	qdiskd_start 1
+	await 60 status_is 1 .node_id 1
+	explanation_is 1 'disk was unavailable to n1 .* n1 lost quorum .* Action: Check the storage'
+	node_exec 2 "$RIG_BUILD/qdisk-tool" why --since 1h -c /dev/qlun > "$RIG_ST/output"
+	refute grep -F '[disk-errors' "$RIG_ST/output"
+}
+
 # Every read outlasts the interval. On a busy machine the survivor may lose quorum for a moment.
 # "why" runs with an empty page cache, and finally on a disk that needs seconds for each read.
 # shellcheck disable=SC2016	# expanded by the node's shell
@@ -197,9 +228,12 @@ evicted_node_rejoins_without_a_reset() {
 	blackout_and_manual_confirmation_are_explained \
 	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
 	journal_is_used_while_only_writes_fail state_of_hung_daemon_is_unknown \
+	end_of_the_lease_is_announced_and_explained crash_of_the_daemon_is_not_taken_for_a_reboot \
 	dead_master_is_replaced_and_reported_on_a_slow_disk evicted_node_rejoins_without_a_reset
 for name; do
-	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty
+	options=() # path_timeout shortens the lease, and outage mode would outlast it
+	[[ $name != *_lease_* ]] || options=('quorumd=path_timeout="15" outage_mode="0"')
+	cluster_start 2 votes=1 votes_unset=1 token=3000 default_times=1 lun=faulty "${options[@]}"
 	scenario "$name"
 	rig_stop
 done

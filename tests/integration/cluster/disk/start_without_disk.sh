@@ -151,6 +151,14 @@ pair_starts_while_disk_hangs() {
 	pair_uses_disk_when_it_returns
 }
 
+# The first daemons after the power cut could not record their start on the disk.
+why_does_not_deny_the_reboot() {
+	node_exec 1 "$RIG_BUILD/qdisk-tool" why --json --since 1h | jq -r '.incidents[].text' > "$RIG_ST/told"
+	diag "$(cat "$RIG_ST/told")"
+	refute grep -E 'did not reboot|kept running' "$RIG_ST/told"
+	grep -q 'the records of all nodes end' "$RIG_ST/told"
+}
+
 # refused_on_node_2 TEXT: a new daemon must exit with this reason.
 refused_on_node_2() {
 	refute node_exec 2 timeout 30 "$RIG_BUILD/qdiskd" -f 2> "$RIG_ST/told"
@@ -213,6 +221,7 @@ if [ -c /dev/fuse ]; then
 	cluster_start 2 label=rig lun=faulty votes=1 quorumd='outage_mode="1"'
 	scenario pair_starts_with_disk
 	scenario pair_starts_while_disk_hangs
+	scenario why_does_not_deny_the_reboot
 	scenario pair_starts_while_disk_fails_and_refuses_other_disks
 	scenario late_daemon_without_disk_knows_that_its_peer_runs
 else
