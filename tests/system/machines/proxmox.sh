@@ -193,7 +193,7 @@ lacks_the_disk() { [ "$(machine "$1" qdisk-tool status --get vote.state)" = with
 # that hangs in the kernel may keep a pipe open.
 answers() {
 	local began=$SECONDS status
-	machine 1 timeout -s KILL 90 sh -c "$1" < /dev/null > "$M/output" 2>&1
+	machine 1 timeout -s KILL 80 sh -c "$1" < /dev/null > "$M/output" 2>&1
 	status=$?
 	diag "n1# $1 (status $status after $((SECONDS - began)) s)"
 	head -n 8 "$M/output" | sed 's/^/#     /'
@@ -225,7 +225,7 @@ last_node_is_told_of_its_lease() {
 
 # This follows the advice of replace-disk.
 cluster_leaves_a_dead_nas() {
-	nas_dies 1 2 && typed 1 'qdisk-tool remove-disk --yes' &&
+	nas_dies 1 2 && answers 'qdisk-tool remove-disk --yes' && said 'no quorum disk now' &&
 		typed 1 'qdisk-tool add-disk /dev/quorum --yes' && nas_returns && survivor_keeps_quorum
 }
 
