@@ -35,6 +35,8 @@
 . "$RIG_DIR/../../integration/service/faults.inc"
 # shellcheck source=tests/integration/service/truth.inc
 . "$RIG_DIR/../../integration/service/truth.inc"
+# shellcheck source=tests/integration/service/watch.inc
+. "$RIG_DIR/../../integration/service/watch.inc"
 RIG_PROGRAMS+=" fetch pulse"
 cluster_enter "$@"
 
@@ -43,60 +45,10 @@ cluster_enter "$@"
 # limits count from the last step of the fault, which may raise them.
 AT_LEAST_S=40 STABLE_S=12 LIMIT_S=150
 
-DATABASE_STATE=/run/rig-database.state
-
-# server_pid_read NODE: set server_pid to the pid of the web server, or fail. It is read from the
-# node's file system, because Pacemaker may be wrong about it, and the node may be paused. This runs
-# five times a second in each of many clusters, so it starts no process.
-server_pid_read() {
-	local init
-	server_pid=''
-	read -r init < "$RIG_ST/n$1/pid" && read -r server_pid < "/proc/$init/root/run/rig-web.pid"
-} 2> /dev/null
-
-# is_promoted NODE: is the database promoted on the node? It is read in the same way.
-is_promoted() {
-	local init state
-	read -r init < "$RIG_ST/n$1/pid" && read -r state < "/proc/$init/root$DATABASE_STATE" && [ "$state" = Promoted ]
-} 2> /dev/null
-
 # cluster_at_rest NODE: has this node's Pacemaker quorum, and nothing left to fence or recover?
 cluster_at_rest() {
 	local state
 	state=$(crm_mon_of "$1") && grep -q 'with quorum' <<< "$state" && ! grep -qE 'UNCLEAN|FAILED|Pending' <<< "$state"
-}
-
-# servers_watch: record in the events when a web server ends, and when the service runs twice. This
-# runs in the background, because a fault with several steps takes a while.
-servers_watch() {
-	local n running promoted server_pid previous=() twice=''
-	while :; do
-		running=0 promoted=0
-		for ((n = 1; n <= RIG_N; n++)); do
-			! server_pid_read "$n" || running=$((running + 1))
-			! is_promoted "$n" || promoted=$((promoted + 1))
-			[ "${previous[n]:-$server_pid}" = "$server_pid" ] || mark "n$n service ends"
-			previous[n]=$server_pid
-		done
-		if [ -z "$twice" ] && ((running > 1 || promoted > 1)); then
-			twice=1
-			mark "the service runs twice"
-		fi
-		nap 0.2
-	done
-}
-
-# answers_read: read the client's new answers from descriptor 7. Set serving to the node that sent
-# the last page, or to nothing after eight failures in a row. A single request that the client loses
-# on a busy machine does not count as an outage.
-answers_read() {
-	local answer
-	while read -r answer <&7; do
-		case $answer in
-		*' page served by n'*) serving=${answer##*n} failures=0 ;;
-		*) [ $((++failures)) -lt 8 ] || serving='' ;;
-		esac
-	done
 }
 
 observe() {
@@ -208,11 +160,6 @@ explanation_check() {
 		node_on "$asked" || node_boot "$asked"
 	fi
 	truth_compare "$asked" "${witnesses[@]}"
-}
-
-logs_print() {
-	tail -n 25 "$RIG_ST"/{events,fence.log} "$RIG_ST"/n?/{console,{qdiskd,tool,add,request}.out} 2> /dev/null
-	grep -sE ' (notice|warning|error|crit): ' "$RIG_ST"/n?/pacemaker.log | cut -c "$((${#RIG_ST} + 2))-300" | tail -n 80
 }
 
 run() {

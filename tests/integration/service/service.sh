@@ -32,8 +32,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/../../lib/rig/tap.sh"
 # shellcheck source=tests/integration/service/faults.inc
 . "$here/faults.inc"
-
-kinds=${SERVICE_KINDS:-add conf}
+# shellcheck source=tests/integration/service/runs.inc
+. "$here/runs.inc"
 
 COUNTS=(lost twice restarts resets unfenced)
 EXTRA_DOWNTIME_S=10
@@ -55,8 +55,6 @@ all_cases() {
 	done
 	tr -s ' \t' '\n' <<< "$SPECIAL_CASES"
 }
-
-pick() { picked=${*:RANDOM % $# + 1:1}; }
 
 # random_pairs COUNT: print cases in which a node or its Pacemaker fails during a network fault.
 random_pairs() {
@@ -87,16 +85,6 @@ tree_seed() {
 # result KIND CASE: print the counts of a finished run, or nothing.
 result() { tail -n 1 "$results/$2.$1.log" 2> /dev/null | sed -n 's/^result //p'; }
 
-run_missing() {
-	local case kind
-	# shellcheck disable=SC2016	# expanded by the inner shell
-	for case; do
-		for kind in none $kinds; do
-			[ -n "$(result "$kind" "$case")" ] || echo "$kind $case"
-		done
-	done | xargs -r -P "${SERVICE_JOBS:-4}" -L 1 sh -c '"$0" "$2" "$3" > "$1/$3.$2.log" 2>&1; :' "$here/observe.sh" "$results"
-}
-
 describe() {
 	local lost twice restarts resets unfenced downtime stalled prediction text
 	read -r lost twice restarts resets unfenced downtime stalled prediction _ <<< "$1"
@@ -113,13 +101,7 @@ describe() {
 
 # has_results KIND CASE: print the results of both runs, or the end of a log that has none.
 has_results() {
-	local kind
-	for kind in "$1" none; do
-		[ -z "$(result "$kind" "$2")" ] || continue
-		tail -n 60 "$results/$2.$kind.log" | sed 's/^/# /'
-		diag "the run on the cluster '$kind' has no result"
-		return 1
-	done
+	both_have_results "$1" "$2" || return 1
 	diag "$2: $1: $(describe "$(result "$1" "$2")"); without a quorum disk: $(describe "$(result none "$2")")"
 }
 
@@ -199,15 +181,9 @@ esac
 for case in "${cases[@]}"; do
 	is_case "$case" || { echo "Bail out! $case is not a case; see $0 --list"; exit 99; }
 done
-[ "$(id -u)" = 0 ] || { echo "1..0 # SKIP the rig needs root"; exit 0; }
-for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox nft; do
-	command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
-done
-results=${SERVICE_RESULTS:-$(mktemp -d)}
-[ -n "${SERVICE_RESULTS:-}" ] || trap 'rm -rf "$results"' EXIT
-mkdir -p "$results"
 
-run_missing "${cases[@]}"
+runs_prepare
+run_missing "$here/observe.sh" "${cases[@]}"
 for case in "${cases[@]}"; do
 	for kind in $kinds; do
 		compare "$kind" "$case"

@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# SPDX-License-Identifier: BSD-3-Clause
+# runs.inc: run each case on a cluster without a quorum disk, and on each kind of cluster with one.
+# The caller defines "result KIND CASE", which prints nothing unless that run has finished.
+# shellcheck disable=SC2034	# variables of the callers
+
+kinds=${SERVICE_KINDS:-add conf}
+
+pick() { picked=${*:RANDOM % $# + 1:1}; }
+
+# Skip the script if it cannot run here, and otherwise create the directory $results.
+runs_prepare() {
+	local tool
+	[ "$(id -u)" = 0 ] || { echo "1..0 # SKIP the rig needs root"; exit 0; }
+	for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox nft; do
+		command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
+	done
+	results=${SERVICE_RESULTS:-$(mktemp -d)}
+	[ -n "${SERVICE_RESULTS:-}" ] || trap 'rm -rf "$results"' EXIT
+	mkdir -p "$results"
+}
+
+# run_missing SCRIPT CASE...
+run_missing() {
+	local case kind
+	# shellcheck disable=SC2016	# expanded by the inner shell
+	for case in "${@:2}"; do
+		for kind in none $kinds; do
+			[ -n "$(result "$kind" "$case")" ] || echo "$kind $case"
+		done
+	done | xargs -r -P "${SERVICE_JOBS:-4}" -L 1 \
+		sh -c '"$0" "$2" "$3" > "$1/$3.$2.log" 2>&1; :' "$1" "$results"
+}
+
+# both_have_results KIND CASE: if not, print the end of the log that has none.
+both_have_results() {
+	local kind
+	for kind in "$1" none; do
+		[ -z "$(result "$kind" "$2")" ] || continue
+		tail -n 60 "$results/$2.$kind.log" | sed 's/^/# /'
+		diag "the run on the cluster '$kind' has no result"
+		return 1
+	done
+}
