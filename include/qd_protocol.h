@@ -122,6 +122,7 @@ struct qd_fencing_input {
 	/* The nodes that an administrator has confirmed, but that Pacemaker would fence nevertheless. It
 	 * forgets all confirmations when it restarts. */
 	qd_mask forgotten;
+	bool pacemaker_starts; /* Pacemaker is running, but shows no node as online yet */
 	/* A success of Pacemaker's fencing does not prove that the victim has stopped, so outage mode is
 	 * not used. Storage fencing leaves the victim running, and sbd or a watchdog relies
 	 * on its loss of quorum or of the disk. */

@@ -259,6 +259,7 @@ void pacemaker_watch_tick(struct daemon *d)
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t now_ms = daemon_now_ms();
 	const qd_mask forgotten = w->confirmed & w->survey.cluster.nodes.unclean;
+	const bool starts = w->survey.state == SURVEY_RUNNING && !w->survey.cluster.nodes.online;
 
 	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT) {
 		change_record(w, now_ms);
@@ -272,6 +273,7 @@ void pacemaker_watch_tick(struct daemon *d)
 						  .fencer = fencer_of(d),
 						  .startup = startup_fencing_of(d),
 						  .forgotten = forgotten,
+						  .pacemaker_starts = starts,
 						  .may_leave_running = w->survey.may_leave_running,
 						  .freezes = w->survey.cluster.freezes,
 						  .guests = w->survey.guests,

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The startup wait: decides for which absent nodes a starting partition waits.
  *
- * A partition is starting if none of its nodes has been quorate since its corosync started. While it
- * waits, its nodes stay in QD_STATE_NONE, in which they neither vote, bid nor fence, and outrank no
- * other node. It waits for two kinds of node:
+ * A partition is starting if none of its nodes has been quorate since its corosync started. A
+ * minority also becomes a starting partition when its Pacemaker starts anew. While it waits, its
+ * nodes stay in QD_STATE_NONE, in which they neither vote, bid nor fence, and outrank no other
+ * node. It waits for two kinds of node:
  *
  *   - Nodes that would otherwise be fenced, although nobody has seen them fail. They may be booting,
  *     or an administrator may be working on them.
@@ -165,6 +166,27 @@ static void spared_update(struct qd_state *s, const struct qd_input *in)
 	}
 }
 
+/* Return true if Pacemaker is starting in a partition that would have no quorum without the disk. It
+ * does not know that the absent nodes were stopped or fenced, so with quorum it would reset them. */
+static bool pacemaker_starts_in_minority(const struct qd_state *s, const struct qd_input *in)
+{
+	if (!s->params.startup_fence_delay_ms || in->fencing.startup != QD_STARTUP_FENCES)
+		return false;
+	return in->fencing.pacemaker_starts && s->cs.members &&
+	       qd_is_majority(~s->cs.members, s->params.nodes);
+}
+
+/* Record that this node is quorate, or make it a starting node again. */
+static void quorum_track(struct qd_state *s, const struct qd_input *in)
+{
+	if (!pacemaker_starts_in_minority(s, in)) {
+		s->starting.was_quorate |= s->cs.connected && s->cs.quorate;
+	} else if (s->starting.was_quorate) {
+		s->starting.was_quorate = false;
+		s->starting.tracked = 0;
+	}
+}
+
 /* Forget what held only for an earlier corosync process, and record what this one has reached. */
 static void corosync_track(struct qd_state *s)
 {
@@ -175,7 +197,6 @@ static void corosync_track(struct qd_state *s)
 		s->starting.was_quorate = s->starting.joined = s->starting.data_accepted = false;
 		s->starting.tracked = 0;
 	}
-	s->starting.was_quorate |= cs->connected && cs->quorate;
 	s->starting.joined |= (peers(s) & ~cs->members) == 0;
 }
 
@@ -198,6 +219,7 @@ static void absences_track(struct qd_state *s, uint64_t now_ms)
 void startup_wait_update(struct qd_state *s, const struct qd_input *in)
 {
 	corosync_track(s);
+	quorum_track(s, in);
 	absences_track(s, in->now_ms);
 	s->starting.newer = s->starting.spared = 0;
 	s->starting.unlimited = false;

@@ -109,6 +109,19 @@ CASE(confirmation_is_forgotten_if_pacemaker_shows_the_node_as_unclean, setup,
      pacemaker.cluster.nodes.unclean = qd_bit(2) | qd_bit(4), (void)pass(60),
      is(d.engine.fencing.forgotten, qd_bit(2)))
 
+TEST(pacemaker_counts_as_starting_while_it_runs_without_an_online_node, setup)
+{
+	pacemaker = (struct survey){ .state = SURVEY_STOPPED };
+	(void)pass(60);
+	assert_false(d.engine.fencing.pacemaker_starts);
+	pacemaker.state = SURVEY_RUNNING;
+	(void)pass(60);
+	assert_true(d.engine.fencing.pacemaker_starts);
+	pacemaker.cluster.nodes.online = qd_bit(2);
+	(void)pass(60);
+	assert_false(d.engine.fencing.pacemaker_starts);
+}
+
 CASE(cluster_without_pacemaker_is_not_surveyed, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
      d.cs_state.members = 1, is(pass(600), 0))
 

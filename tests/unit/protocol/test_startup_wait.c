@@ -212,6 +212,33 @@ CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTD
      is(awaited(), N1 | N3))
 CASE(confirmation_does_not_accept_the_data, outdated, is_confirmed(1), is(awaited(), N1))
 
+/* Node 2 is quorate alone. Node 1 has been confirmed to be off, and node 3 has shut down. */
+static void last_node(void)
+{
+	starting();
+	has_shut_down(3);
+	is_confirmed(1);
+	is_confirmed(3);
+	m.in.cs.quorate = true;
+	assert_runs();
+}
+
+static void pacemaker_starts(void)
+{
+	m.in.fencing.pacemaker_starts = true;
+	cycles(2);
+	m.in.cs.quorate = !awaited();
+	m.in.fencing.pacemaker_starts = false;
+	reset_record();
+}
+
+CASE(minority_waits_again_when_pacemaker_starts, last_node, pacemaker_starts(),
+     assert_waits_for_good(N1 | N3), is_confirmed(1), is_confirmed(3), assert_runs())
+CASE(half_of_the_nodes_does_not_wait_when_pacemaker_starts, last_node, m.s.params.nodes = N2 | N3,
+     pacemaker_starts(), is(awaited(), 0))
+CASE(minority_does_not_wait_for_a_pacemaker_without_startup_fencing, last_node,
+     m.in.fencing.startup = QD_STARTUP_FORBIDS_FENCING, pacemaker_starts(), assert_runs())
+
 /* ---- The record ---- */
 
 CASE(waiting_node_repeats_the_newest_record, outdated, assert_written(5, N1))
