@@ -203,8 +203,8 @@ static bool has_fence_methods(const struct daemon *d)
 	return false;
 }
 
-/* A Pacemaker that is stopped or in maintenance mode fences the absent nodes as soon as that ends, so
- * only the configuration counts. */
+/* A Pacemaker that is stopped, is in maintenance mode or has fencing switched off fences the absent
+ * nodes as soon as that ends, so only the configuration counts. */
 static enum qd_startup_fencing startup_fencing_of(const struct daemon *d)
 {
 	const struct survey *survey = &d->pacemaker.survey;

@@ -414,8 +414,10 @@ static bool devices_read(const struct clusterconf_element *top, struct cib *cib)
 					     .template = template_named(
 						     resources, clusterconf_get(e, "template")) };
 
-		if (!clusterconf_is(p.template ? p.template : e, "class", "stonith") ||
-		    is_stopped(top, &p))
+		if (!clusterconf_is(p.template ? p.template : e, "class", "stonith"))
+			continue;
+		cib->defines_device = true;
+		if (is_stopped(top, &p))
 			continue;
 		if (cib->device_count == CIB_DEVICES_MAX)
 			return false;

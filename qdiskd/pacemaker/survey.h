@@ -30,7 +30,7 @@ struct survey {
 	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
 	bool may_only_isolate;	/* so is cib_fencing_may_only_isolate() */
 	bool has_dlm;		/* a resource in the CIB file runs DLM or needs it */
-	/* Pacemaker has fencing enabled and a means of fencing, or will have when it starts. This and
+	/* Pacemaker has a means of fencing, even if that is switched off at present. This and
 	 * the next flag are also true if the CIB file cannot be read. */
 	bool would_fence;
 	bool no_startup_fencing; /* the CIB file has startup-fencing=false */

@@ -18,14 +18,6 @@ static bool uses_keys(const struct cib *cib)
 	return false;
 }
 
-/* `running` is what Pacemaker has reported, which may be ahead of the file; NULL if it has not. */
-static bool would_fence(const struct cib *cib, const struct pacemaker_cluster *running)
-{
-	const bool enabled = !cib->fencing_disabled || (running && !running->fencing_disabled);
-
-	return enabled && cib_has_fencing(cib, NULL);
-}
-
 struct survey survey_take(struct runner *r, const struct cib *cib)
 {
 	struct survey survey = { .state = SURVEY_ABSENT };
@@ -37,7 +29,7 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	survey.may_leave_running = cib && cib_fencing_may_leave_running(cib);
 	survey.may_only_isolate = cib && cib_fencing_may_only_isolate(cib);
 	survey.has_dlm = cib && cib->has_dlm;
-	survey.would_fence = !cib || would_fence(cib, code == 0 ? &survey.cluster : NULL);
+	survey.would_fence = !cib || cib->defines_device || cib->watchdog_fences;
 	survey.no_startup_fencing = !cib || cib->no_startup_fencing;
 	for (uint32_t i = 0; cib && i < cib->device_count; i++)
 		survey.device_delayed |= cib->device[i].delayed;

@@ -30,6 +30,8 @@ fixed_sequences() {
 		# Fencing, or one device, is switched off and on.
 		2,fencing:off,stop:1,fencing:on,start:1,disable_device:2,stop:2,enable_device:2,start:2
 		3,fencing:off,stop:1,fencing:on,start:1,disable_device:2,stop:2,enable_device:2,start:2
+		2,fencing:off,stop:21,start:1,fencing:on,start:2
+		3,fencing:off,stop:321,start:1,fencing:on,start:23
 		# Manual fencing.
 		2,fence:1,gap:30,start:1,fence:2,restart_qdiskd:1,gap:30,start:2
 		3,fence:1,gap:30,start:1,stop:3,fence:2,gap:30,start:23

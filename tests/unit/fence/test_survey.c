@@ -120,8 +120,10 @@ TEST(stored_cib_tells_whether_a_stopped_pacemaker_would_fence, setup)
 	is(survey.would_fence, true), is(survey.no_startup_fencing, true);
 	cib_write(NVPAIR("stonith-enabled", "false"), DEVICE_FOR("power", "n2"));
 	take(102, "", "");
-	is(survey.would_fence, false);
-	take(0, "stonith-enabled='true'", "");
+	is(survey.would_fence, true);
+	cib_write("", "<primitive id='power' class='stonith' type='fence_apc'><meta_attributes>"
+		      "<nvpair name='target-role' value='Stopped'/></meta_attributes></primitive>");
+	take(102, "", "");
 	is(survey.would_fence, true);
 }
 
