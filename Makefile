@@ -409,9 +409,11 @@ help:
 	@echo '  tests           only build the test programs; FUZZ=1 builds the fuzz targets instead'
 	@echo '  traces          regenerate the reference traces of the simulator in tests/sim/traces'
 	@echo '  fuzz            fuzz each target, or TARGET= alone, for SECONDS=180'
-	@echo '  service         compare a service with and without a quorum disk under single faults; hours; CASES= selects'
+	@echo '  service         compare a service with and without a quorum disk; hours; CASES= selects'
+	@echo '                  faults, and WORK= planned work'
 	@echo '  soak-vm         self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
 	@echo '  soak            run all long tests; many hours. SOAK= selects: model sample sim memory cman random'
-	@echo '                  tasks days everyday pairs rounds reproducible sbuild machines debian12'
+	@echo '                  tasks days everyday pairs planned rounds reproducible sbuild machines'
+	@echo '                  debian12'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

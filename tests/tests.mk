@@ -221,13 +221,17 @@ check-release:
 	$(Q)$(submake) dist
 	$(Q)$(as_root) TESTS_TELL=1 $(run) -t 3600 tests/system/machines/release.sh
 
-# Check that a service survives every fault that it survives without a quorum disk. See
-# tests/integration/service/service.sh.
+# Check that a service survives all planned work and every fault that it survives without a quorum
+# disk. See planned.sh and service.sh in tests/integration/service/.
+service_run = $(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service \
+	tests/integration/service/$1 $2
+service_all = $(if $(CASES)$(WORK),,all)
 .PHONY: service
 service:
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(build) all $(helpers)
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service tests/integration/service/service.sh $(or $(CASES),all)
+	$(Q)$(if $(WORK)$(service_all),$(call service_run,planned.sh,$(WORK)$(service_all)))
+	$(Q)$(if $(CASES)$(service_all),$(call service_run,service.sh,$(CASES)$(service_all)))
 
 # Run all scenarios that need a real kernel, in virtual machines. They check that a node self-fences
 # or is reset whatever hangs, and how it handles storage failures. The machine of vm.sh tolerates any
@@ -254,7 +258,7 @@ define whole_soak
 	$(call parts,soak,sim memory cman)
 	$(Q)$(submake) soak-vm
 	$(Q)$(submake) soak SOAK=random SECONDS=1800
-	$(call parts,soak,tasks days everyday pairs)
+	$(call parts,soak,tasks days everyday pairs planned)
 	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
 	$(Q)$(submake) soak SOAK=rounds TESTS="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
 	$(call parts,soak,reproducible sbuild)
@@ -348,6 +352,13 @@ endef
 define soak_pairs
 	$(Q)$(build) $(needs_cluster)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
+endef
+
+# Run the service comparison with random sequences of planned work.
+define soak_planned
+	$(Q)$(build) $(needs_cluster)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_SEED=$(SEED) \
+		tests/integration/service/planned.sh random 20
 endef
 
 # Run every cluster script, or those in TESTS, ROUNDS times. Stop after the first round that fails.
