@@ -15,10 +15,10 @@ fixed_sequences() {
 		3,stop:3,stop:2,stop:1,start:1,gap:120,start:2,start:3
 		# A UPS shuts the machines down.
 		2,shutdown:12,start:21,shutdown:21,start:2,gap:120,start:1
-		3,shutdown:123,start:321,shutdown:321,start:2,gap:120,start:13
+		3,shutdown:123,start:321,shutdown:321,start:2,gap:120,start:1,start:3
 		# The software restarts on the last node.
 		2,stop:2,restart_qdiskd:1,restart_pacemaker:1,restart:1,start:2
-		3,stop:32,restart_qdiskd:1,restart_pacemaker:1,restart:1,start:23
+		3,stop:32,restart_qdiskd:1,restart_pacemaker:1,restart:1,start:2,start:3
 		# A node stops while qdiskd is stopped on its peer.
 		2,stop_qdiskd:2,stop:1,start_qdiskd:2,gap:30,start:1
 		# Standby.
@@ -31,7 +31,7 @@ fixed_sequences() {
 		2,fencing:off,stop:1,fencing:on,start:1,disable_device:2,stop:2,enable_device:2,start:2
 		3,fencing:off,stop:1,fencing:on,start:1,disable_device:2,stop:2,enable_device:2,start:2
 		2,fencing:off,stop:21,start:1,fencing:on,start:2
-		3,fencing:off,stop:321,start:1,fencing:on,start:23
+		3,fencing:off,stop:321,start:1,fencing:on,start:2,start:3
 		# Manual fencing.
 		2,fence:1,gap:30,start:1,fence:2,restart_qdiskd:1,gap:30,start:2
 		3,fence:1,gap:30,start:1,stop:3,fence:2,gap:30,start:23
@@ -89,7 +89,13 @@ steps_offer() {
 
 sequence_extend() {
 	local nodes=${1#*:}
-	sequence+=,$1
+	# A waiting Pacemaker fences the third node as soon as the second gives it quorum, even without
+	# a disk. If both started in one step, the result would depend on the timing.
+	if [[ $1 == start:?? && -n $up ]] && ((!formed)); then
+		sequence+=,start:${nodes:0:1},start:${nodes:1}
+	else
+		sequence+=,$1
+	fi
 	case $1 in
 	stop:* | shutdown:* | fence:*) up=${up//[$nodes]/} down+=$nodes ;;
 	start:*) down=${down//[$nodes]/} up+=$nodes ;;

@@ -84,11 +84,13 @@ starting_partition_waits() {
 	done
 }
 
-harm_print() {	# SINCE UNTIL
+# harm_print SINCE UNTIL: ipmitool repeats a command if the BMC is slow, which does not count.
+harm_print() {
 	awk -v since="$1" -v until="$2" -v vacated="$vacated" '
 		$1 < since || $1 >= until { next }
-		$4 == "asked" { print $2, "switched off" }
-		$2 == "on" { print $3, "switched on" }
+		$3 == "boot" { off[$2] = 0 }
+		$4 == "asked" && !off[$2]++ { print $2, "switched off" }
+		$2 == "on" && !on[$3]++ { print $3, "switched on" }
 		$3 == "death" && $4 != "power" { print $2, "reset itself" }
 		/service ends/ && !index(vacated, substr($2, 2)) { print "service stopped" }
 		/service runs twice/ { print "service twice" }' "$RIG_ST"/{events,fence.log}
