@@ -85,4 +85,7 @@ extern char work_dir[32];
  */
 int tests_run(void (*before)(void), void (*after)(void));
 
+/** End the test as skipped. The runner shows `reason`, a string, because cmocka has no place for it. */
+#define SKIP(reason) (print_message("# skipped: %s\n", reason), skip())
+
 #endif

@@ -60,7 +60,7 @@ void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, 
 {
 	memset(disk, 0, sizeof(*disk));
 	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
-		skip();
+		SKIP("needs root and loop devices");
 	(void)snprintf(disk->file, sizeof(disk->file), "%.48s/lun", dir);
 	disk->file_fd = open(disk->file, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	assert_true(disk->file_fd >= 0);

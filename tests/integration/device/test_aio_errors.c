@@ -92,7 +92,7 @@ TEST(legacy_17_failed_reads_leak_no_memory)
 	long before = 0, after;
 
 	if (rss_is_unreliable())
-		skip();
+		SKIP("memory use cannot be measured in this build");
 	loop_disk_create(&disk, work_dir, 512, LOOP_DISK_BYTES);
 	assert_int_equal(ftruncate(disk.file_fd, 0), 0);
 	(void)rss_bytes(); /* fault in the pages that the measurement itself needs */
@@ -200,7 +200,7 @@ struct freezer {
 static void freezer_make(struct freezer *f)
 {
 	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
-		skip();
+		SKIP("needs root and loop devices");
 	/* A private namespace hides the mount from other processes and removes it on exit. */
 	assert_int_equal(unshare(CLONE_NEWNS), 0);
 	assert_int_equal(mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
@@ -211,7 +211,7 @@ static void freezer_make(struct freezer *f)
 		       "truncate -s 32M %s && mkfs.ext4 -q %s && mount -o loop %s %s", f->image,
 		       f->image, f->image, f->mount);
 	if (run(f->command) != 0)
-		skip();
+		SKIP("no ext4 file system can be mounted");
 	f->fd = open(f->mount, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	assert_true(f->fd >= 0);
 	f->guard = fork();

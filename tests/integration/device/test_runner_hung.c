@@ -71,7 +71,7 @@ TEST(runner_does_not_block_when_loading_the_shell_hangs)
 	(void)signal(SIGIO, SIG_IGN); /* sent when another process breaks the lease */
 	fd = shell_hangs();
 	if (fd < 0)
-		skip();
+		SKIP("the start of a program cannot be made to hang here");
 	assert_int_equal(runner_open(&runner, NULL), 0);
 	assert_int_equal(runner_start(&runner, 0, &c, now_ms()), 0);
 	p.fd = runner_fd(&runner);

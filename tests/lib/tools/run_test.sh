@@ -25,7 +25,7 @@ counts() {
 		$2
 	PROGRAM
 	chmod 755 "$dir/program"
-	"${RUN:-$here/run}" -j 2 "$dir/program" > "$dir/output" 2>&1 || status=$?
+	"${RUN:-$here/run}" -q -j 2 "$dir/program" > "$dir/output" 2>&1 || status=$?
 	[ "$(tail -n 1 "$dir/output")" = "$1" ] && [ $status = $wanted_status ] && return
 	sed 's/^/# /' "$dir/output"
 	return 1
@@ -55,4 +55,11 @@ check failed_test_with_a_skip_comment_fails \
 	counts "0 passed, 1 failed, 0 skipped" 'not_ok "a # SKIP busy"; echo 1..1'
 check missing_prerequisite_is_skipped \
 	counts "0 passed, 0 failed, 1 skipped" 'skip a "no root"; tap_done'
+quiet_output_is_complete() {
+	counts "2 passed, 0 failed, 1 skipped" 'ok a; ok b; diag "skipped: no root"; echo "not ok 3 # SKIP c"; echo 1..3' &&
+		[ "$(wc -l < "$dir/output")" = 3 ] && grep -q '^skip .* c .*no root' "$dir/output" &&
+		counts "0 passed, 1 failed, 0 skipped" 'diag cause; echo detail >&2; not_ok a; tap_done' &&
+		grep -q cause "$dir/output" && grep -q detail "$dir/output"
+}
+check quiet_output_has_failures_and_the_reasons_for_skips quiet_output_is_complete
 tap_done

@@ -328,7 +328,7 @@ TEST(legacy_33_reloads_do_not_grow_resident_memory)
 	unsigned i = 0;
 
 	if (rss_is_unreliable())
-		skip();
+		SKIP("memory use cannot be measured in this build");
 	assert_int_equal(setenv("QDISK_LIBEXECDIR", real_dir, 1), 0);
 	(void)rss_bytes(); /* fault in the memory that the measurement itself needs */
 	while (i < 16)

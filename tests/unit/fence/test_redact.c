@@ -57,7 +57,7 @@ TEST(attributes_that_agents_call_secret_are_masked)
 	regfree(&secret);
 	(void)pclose(agents);
 	if (!seen)
-		skip(); /* none of these agents is installed */
+		SKIP("no fence agent is installed");
 }
 
 CASE(unknown_agent_attribute_is_masked, NULL, assert_true(is_masked("pin")),

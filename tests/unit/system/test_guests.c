@@ -31,7 +31,7 @@ static int container_start(const char *prefix)
 static void no_guests(void)
 {
 	if (guests_find(NO_LRM) != QD_GUESTS_NONE)
-		skip();
+		SKIP("this machine runs guests");
 }
 
 TEST(container_counts_only_while_it_runs_and_only_if_its_name_is_a_number, no_guests)

@@ -207,7 +207,7 @@ TEST(packaged_logrotate_configuration_loses_no_line, log_running)
 	unsigned count = 0;
 
 	if (access("/usr/sbin/logrotate", X_OK) != 0)
-		skip();
+		SKIP("logrotate is not installed");
 	(void)snprintf(
 		command, sizeof(command),
 		"cd %s && sed 's|/var/log/cluster/qdiskd.log|%s|; s/^.rotate .*/rotate 99/' " TESTS

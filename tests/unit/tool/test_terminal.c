@@ -19,7 +19,7 @@ static struct screen terminal(unsigned short columns, const char *term, const ch
 	FILE *out;
 
 	if (master < 0)
-		skip();
+		SKIP("there is no pseudo-terminal");
 	is(unlockpt(master), 0);
 	is(ioctl(master, TIOCSWINSZ, &(struct winsize){ .ws_col = columns }), 0);
 	out = fdopen(open(ptsname(master), O_WRONLY | O_NOCTTY), "w");
