@@ -110,13 +110,15 @@ rotation = $(foreach g,$(1),$(rotation_$g:%=tests/integration/cluster/%.sh))
 # The time of the last commit is the default, so that a failure can be repeated.
 rotation_seed = $(or $(SEED),$(shell git log -1 --format=%ct 2>/dev/null || date +%Y%m%d))
 check_rotated = $(call rotation,$(shell expr $(rotation_seed) / 7 % 3)) $(filter-out $(call rotation,0 1 2),$(check_cluster))
-# One script for each guarantee in the README, run on real corosync. The longest comes first.
-check_promises := $(patsubst %,tests/integration/cluster/%.sh,fencing/false_success fencing/watchdog quorum/node_failure \
-	security/local_user quorum/two_nodes quorum/partition cman/libcman_data cman/cman_tool_single)
+# What users run first, and the main guarantees, on real corosync. The longest script comes first.
+check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
+	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data cman/cman_tool_single)
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
 lanes := -j 5
+# Unless V=1, `check` and `check-all` print one line per program.
+quiet := $(if $(Q),-q)
 # The test runner, with the paths of the programs and helpers that the shell tests use.
 run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
 	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe LIBCMAN_DIR=$(CURDIR)/$B \
@@ -147,17 +149,17 @@ suites_without_root := unit sim model mutants fuzz
 
 # The tests of `make check`, and their environment. The longest test comes first. Tests that load all
 # CPUs are left to check-all.
-short_tests := $(check_everyday) tests/integration/service/cable.sh $(short_sim) $(check_unit) $(check_promises) \
+short_tests := tests/integration/service/cable.sh $(short_sim) $(check_promises) $(check_unit) \
 	$(check_heuristics) $(check_device)
-short_env := ROUNDS=3 EVERYDAY_ONLY='!(processors*)'
+short_env := ROUNDS=3
 
 ifeq ($(TESTS),)
   # Run these tests in parallel, because the cluster tests mostly wait.
   selected_needs = $(short_programs)
-  selected_run = $(as_root) $(short_env) $(run) -j 5 $(short_tests)
+  selected_run = $(as_root) $(short_env) $(run) $(quiet) -j 5 $(short_tests)
 else
   selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(filter $B/%,$t) $(if $(filter $T/unit/%,$t),,$(helpers) $T/sim)))
-  selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) \
+  selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) $(quiet) \
 	$(if $(filter mutants,$(TESTS)),-t 7200) $(foreach t,$(TESTS),$(if $(suite_$t),$(suite_$t) -j 1,$t))
 endif
 
@@ -176,7 +178,7 @@ check-all:
 	$(Q)$(build) tests FUZZ=1
 	@echo "SEED=$(rotation_seed) selects among the longest tests."
 	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(rotation_seed) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
-		$(run) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) -j 1 \
+		$(run) $(quiet) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) -j 1 \
 		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
 		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_rotated) $(check_cman)
 

@@ -3,96 +3,9 @@
 # shellcheck disable=SC2317	# called by name
 # add_remove_disk.sh: qdisk-tool add-disk and remove-disk on a running pair, with real
 # corosync and qdiskd. changes.sh has the other commands.
-# The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools
-# work on the file $RIG_ST/cib.xml, if a scenario has created it.
-# shellcheck source=tests/integration/cluster/cluster.sh
-. "$(dirname "$0")/../cluster.sh"
-# shellcheck source=tests/lib/rig/pacemaker.sh
-. "$RIG_DIR/pacemaker.sh"
-pacemaker_needed crm_resource crm_diff fence_ipmilan fence_scsi
+# shellcheck source=tests/integration/cluster/configuration/pair.inc
+. "$(dirname "$0")/pair.inc"
 cluster_enter "$@"
-
-# manager_is crm|pcs|none
-manager_is() {
-	node_exec 1 rm -f /usr/sbin/{crm,pcs} /usr/bin/{crm,pcs} /var/lib/pcsd/known-hosts
-	[ "$1" = none ] || node_exec 1 install -m 755 "$RIG_DIR/manager_stand_in" "/usr/sbin/$1"
-	[ "$1" != pcs ] || node_exec 1 sh -c 'mkdir -p /var/lib/pcsd; echo x > /var/lib/pcsd/known-hosts
-		ln -sf /bin/true /usr/sbin/qdisk-pcs'
-}
-
-# pair_starts [LINE]: boot a pair without a quorum disk, with this extra line in its quorum section.
-pair_starts() {
-	local n
-	for n in 1 2; do node_off $n || node_power_cut $n; done
-	rm -f "$RIG_ST"/{service,manager.log,manager.fails}
-	dd if=/dev/zero of="$RIG_LOOP" bs=1M count=8 oflag=direct status=none
-	conf_set quorum_extra="two_node: 1${1:+\\n\\t$1}"
-	conf_write
-	rm "$RIG_ST"/n?/cluster.conf
-	node_boot 1 2
-	for n in 1 2; do
-		node_exec $n rm -rf /var/lib/qdisk
-		node_exec $n ln -sf "$RIG_ST/n$n/corosync.conf" /etc/corosync/corosync.conf
-	done
-	corosync_start 1 2
-	await 60 nodes_quorate 1,2
-	files_remember
-}
-files_remember() { cat "$RIG_ST"/n[12]/corosync.conf > "$RIG_ST/before"; }
-files_are_unchanged() { cat "$RIG_ST"/n[12]/corosync.conf | cmp - "$RIG_ST/before"; }
-nothing_was_changed() { files_are_unchanged && [ ! -e "$RIG_ST/manager.log" ] && cmp -n 73728 "$RIG_LUN" /dev/zero; }
-pair_has_no_device() {	# [FLAGS]
-	local n
-	for n in 1 2; do
-		quorumtool $n | grep -q "^Flags: *${1:-2Node Quorate}" && ! has_device $n || return 1
-		[ "$(quorumtool_value $n 'Expected votes')" = 2 ] || return 1
-	done
-}
-
-# Do what the stand-in has asked systemd for, on the nodes in $serving.
-services_follow() {
-	local n action
-	action=$(cat "$RIG_ST/service" 2> /dev/null) || return 0
-	for n in ${serving-1 2}; do
-		if [ "$action" = enable ]; then
-			qdiskd_running "$n" || qdiskd_start "$n"
-		elif qdiskd_running "$n"; then
-			service_signal qdiskd "$n" TERM || :	# it may have exited by itself meanwhile
-			await 30 service_ended qdiskd "$n"
-		fi
-	done
-	rm "$RIG_ST/service"
-}
-
-# tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/output.
-tool_start() {
-	# shellcheck disable=SC2016,SC2086 # expanded inside; $launcher is a list of words
-	node_exec 1 ${launcher:-} env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
-		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/output" 2>&1 &
-	tool_pid=$!
-}
-tool_has_ended() { services_follow; pid_gone "$tool_pid"; }
-# tool_ends STATUS
-tool_ends() {
-	local status=0
-	await 300 tool_has_ended
-	wait "$tool_pid" || status=$?
-	[ $status = "$1" ] || { sed 's/^/# /' "$RIG_ST/output"; diag "exit status $status"; return 1; }
-}
-succeeds() { tool_start "$@"; tool_ends 0; }
-fails() { tool_start "$@"; tool_ends 1; }
-leaves_steps() { tool_start "$@"; tool_ends 3; }
-output_has() { grep -qE -- "$1" "$RIG_ST/output" || { sed 's/^/# /' "$RIG_ST/output"; return 1; }; }
-
-vote_is_counted() { total_votes_are 1 3 || total_votes_are 2 3; }
-add_succeeds() {
-	succeeds add-disk /dev/qlun --yes
-	vote_is_counted	# at once: add has waited for it
-	output_has '^-.*expected_votes: 2'
-	refute grep -E 'expected_votes|two_node: 1' "$RIG_ST"/n[12]/corosync.conf
-	[ "$(node_exec 2 corosync-cmapctl -g quorum.two_node)" = 'quorum.two_node (u8) = 0' ]	# for sbd
-	grep -q "uuid: $(node_exec 1 "$RIG_BUILD/qdisk-setup-helper" uuid /dev/qlun)" "$RIG_ST/n2/corosync.conf"
-}
 
 add_refuses_option_that_needs_a_restart() {
 	local option
@@ -116,27 +29,8 @@ add_refuses_file_that_corosync_would_not_start_with() {
 	nothing_was_changed
 }
 
-add_changes_nothing_without_consent() {
-	pair_starts
-	fails add-disk /dev/qlun
-	output_has 'without a terminal'
-	succeeds add-disk /dev/qlun --show
-	output_has '^-.*two_node: 1'
-	nothing_was_changed
-}
-
-# The first "y" agrees to the steps. Whatever follows must not leave a device without a disk.
-add_on_a_terminal_asks_once() {
-	manager_is crm
-	pair_starts
-	printf 'y\nn\n' | node_exec 1 env PATH="$RIG_BUILD:$PATH" script -qec 'qdisk-tool add-disk /dev/qlun' /dev/null > "$RIG_ST/output" &
-	tool_pid=$!
-	tool_ends 0
-	mkqdisk_in 1 -f rig > /dev/null
-	vote_is_counted
-}
-
 add_prints_the_steps_for_an_unmanaged_cluster() {
+	pair_starts
 	manager_is none
 	leaves_steps add-disk /dev/qlun --yes
 	output_has 'on every node: systemctl enable --now qdiskd'
@@ -171,13 +65,6 @@ add_rolls_back_when_a_command_fails() {
 }
 
 # The label of the previous scenario is still there, and is used again.
-add_rolls_back_when_qdiskd_does_not_start_on_a_node() {
-	serving=1 fails add-disk /dev/qlun --yes --timeout 8
-	output_has 'the quorum device is not active on node'
-	files_are_unchanged
-	await 15 pair_has_no_device
-}
-
 add_rolls_back_when_interrupted() {
 	tool_start add-disk /dev/qlun --yes
 	await 90 test -e "$RIG_ST/service"
@@ -263,20 +150,6 @@ cib_create() {	# [PROPERTY=VALUE]...
 		primitive keys stonith:fence_scsi pcmk_host_list=n2 pcmk_delay_base=4s
 		primitive unlisted stonith:fence_ipmilan ip=192.0.2.12 pcmk_delay_max=0
 	} | cib_write priority-fencing-delay=60 "$@"
-}
-# cib_write [PROPERTY=VALUE]...: create the CIB with the resources on standard input.
-cib_write() {
-	pacemaker_configure "$@"
-	node_exec 1 rm /var/lib/pacemaker/cib/cib.xml
-	# A running Pacemaker raises this version itself. The tools cannot patch a CIB with the old one.
-	sed -i "s/crm_feature_set='3.0.0'/crm_feature_set='3.0.14'/" "$RIG_ST/cib.xml"
-	cib_summary > "$RIG_ST/cib.before"
-}
-cib_find() { "$RIG_BUILD/qdisk-setup-helper" xpath "$RIG_ST/cib.xml" "$1"; }
-# Print the types and all settings, without the IDs and the order of the XML elements.
-cib_summary() {
-	cib_find //primitive/@type
-	paste -d = <(cib_find //nvpair/@name) <(cib_find //nvpair/@value) | sort
 }
 cib_is_as_before() { cib_summary | diff "$RIG_ST/cib.before" -; }
 cib_is_adapted() {
@@ -647,22 +520,11 @@ proxmox_gets_the_disk_rolls_back_and_removes_it() {
 	pair_has_no_device Quorate
 }
 
-# This test checks order and outcome, not timing. It also disables the split-brain check, because
-# two_node allows both nodes to be quorate on their own.
-lateness_begin() { :; }
-lateness_end() { LATE_MS=0; }
-assert_no_split_brain() { :; }
-scenario_reset() { :; }
-
-rig_start 2 token=3000 default_times=1 votes=1 model=none expected=2 fence=none
-qdiskd_without_cluster_conf
+pair_rig_start
 scenario add_refuses_option_that_needs_a_restart
 scenario add_refuses_file_that_corosync_would_not_start_with
-scenario add_changes_nothing_without_consent
 scenario add_prints_the_steps_for_an_unmanaged_cluster
-scenario add_on_a_terminal_asks_once
 scenario add_rolls_back_when_a_command_fails
-scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
 scenario add_rolls_back_when_interrupted
 scenario ctrl_c_shows_no_traceback_of_pcs
 scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
