@@ -183,7 +183,7 @@ cores := $(shell nproc)
 # Otherwise "make -n" executes all later lines of that part.
 submake = $(MAKE) --no-print-directory
 # Build the targets that follow, on all processors.
-build = $(submake) $(if $(Q),-s) -j $(cores)
+build = $(if $(Q),tests/lib/tools/progress) $(submake) $(if $(Q),-s) -j $(cores)
 
 # Some targets consist of parts, which a variable selects: "make lint LINT=format" runs the recipe
 # in lint_format. $(call parts,TARGET,NAMES) expands to those recipes.
@@ -206,7 +206,7 @@ demo:
 	$(call parts,demo,$(DEMO))
 define demo_quorum
 	$(Q)tests/lib/tools/packages.sh --demo
-	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot)
+	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot faultlun)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
 endef
 define demo_failover
@@ -214,6 +214,12 @@ define demo_failover
 	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/failover.sh
 endef
+
+.PHONY: playground
+playground:
+	$(Q)tests/lib/tools/packages.sh
+	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/playground/start.sh
 
 # Benchmarks against other quorum solutions. Finished results are kept in build/bench and are not
 # measured again; remove that directory to start over. BENCH=quick always starts over.
@@ -264,7 +270,7 @@ define lint_c
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 endef
 define lint_text
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/progress tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 	$(Q)tests/mutants/run.sh --check
 endef
@@ -391,13 +397,14 @@ help:
 	@echo '  help            print this list'
 	@echo
 	@echo 'Try:'
-	@echo '  demo            show node failures and a network partition on three corosync nodes'
+	@echo '  demo            set up three nodes from a cluster.conf, and show a lost disk, a partition and power cuts'
 	@echo '                  DEMO=failover shows the downtime of a web server under Pacemaker instead'
+	@echo '  playground      open a shell with a live pair, whose power, cables, disk paths and router you can cut'
 	@echo '  bench           compare failover times and cost with two_node, qnetd, sbd and fencing alone; two hours'
 	@echo '                  BENCH=quick compares with two_node in eleven minutes; BENCH=cycle measures the cost of a cycle'
 	@echo
 	@echo 'Test (see tests/README):'
-	@echo '  check           install missing packages and run the main tests; five minutes'
+	@echo '  check           install missing packages and run the main tests; five minutes; V=1 lists every test'
 	@echo '                  TESTS= selects test programs, or suites: unit sim model mutants fuzz device cluster'
 	@echo '  check-all       run all tests that fit into an hour, including mutants, fuzzing and random faults'
 	@echo '  check-build     run only the unit test programs, as the package builds do'

@@ -2,149 +2,112 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # demo.sh: a narrated live demonstration of the quorum disk, with three corosync nodes and one
 # shared disk on this machine. `make demo` runs it. The exit status is 0 only if every check passes.
-# All times come from the samplers, which record when each node's own corosync reported a change.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../integration/cluster/cluster.sh"
+# shellcheck source=tests/demo/nodes.inc
+. "$(dirname "$0")/nodes.inc"
+[ -c /dev/fuse ] || { echo "The demo needs /dev/fuse. Run 'modprobe fuse' as root." >&2; exit 1; }
 cluster_enter "$@"
 # shellcheck source=tests/demo/demo.inc
 . "$(dirname "$0")/demo.inc"
 
-# timeline: print the samplers' events since the chapter began. The same event on several nodes is
-# merged into one line.
-timeline() {
-	"$RIG_BIN/split_brain_check" -v -f "$since" "$RIG_ST"/n[0-9]*/samples | awk '
-		function flush() { if (text != "") printf "    %7.2f s  %-10s %s\n", at, nodes, text; text = "" }
-		function news(t) {
-			if (t == text && $1 - at < 0.5 && index(nodes, $2) == 0) { nodes = nodes " " $2; return }
-			flush(); at = $1; nodes = $2; text = t
-		}
-		/^no-split-brain/ { next }
-		$3 == "ring"   { news("sees {" $5 "}") }
-		$3 == "quorum" { news(($4 ? "quorate with {" : "NOT quorate with {") $6 "}") }
-		$3 == "dead"   { news($4 == "power" ? "loses power" : "reboots") }
-		$3 == "up"     { news("is powered on") }
-		$3 == "end"    { news("corosync has stopped") }
-		END { flush() }' | timeline_filter
-}
-# Omit the membership callbacks, because each is followed by a quorum callback with the same
-# members.
-timeline_filter() { grep -v ' sees {' || :; }
+stanza="<quorumd label=\"demo\" interval=\"0.3\" tko=\"10\" votes=\"2\" reboot=\"0\">
+  <heuristic program=\"qdisk-ping $ROUTER\" interval=\"1\" tko=\"2\"/>
+</quorumd>"
 
-# votes: print a table of each node's state, members and votes, as that node reports them.
-votes() {
-	local n view total
-	printf '    %-6s %-9s %-12s %-18s %s\n' node disk members votes quorate
-	for n in $(all_nodes); do
-		if node_off "$n"; then
-			printf '    %-6s %s\n' "n$n" "off"
-			continue
-		fi
-		view=$(node_view "$n")
-		total=$(quorumtool_value "$n" "Total votes")
-		printf '    %-6s %-9s %-12s %-18s %s\n' "n$n" "$(qdisk_status "$n" .state)" "{${view#* }}" \
-			"$total of $(quorumtool_value "$n" "Expected votes")$(disk_votes "$n")" \
-			"$(case $view in 1*) echo yes ;; *) echo NO ;; esac)"
-	done
-}
-disk_votes() {
-	case $(qdisk_status "$1" .vote.state) in
-	cast | unchanged | held) echo " (disk $CONF_votes)" ;;
-	*) echo " (disk 0)" ;;
-	esac
+cluster_conf_print() {
+	conf_cluster | sed 's/name="rig"/name="demo"/; s|<totem |&keyfile="/etc/corosync/authkey" |; /<quorumd/,$d'
+	echo "$stanza</cluster>"
 }
 
-# fenced NODE: wait until NODE has been fenced exactly once, and announce it.
-fenced() {
-	await 45 fenced_once "$1" "$since"
-	say "qdiskd has fenced n$1 exactly once."
+# typed NODE COMMAND...: run the command on the node, and show it with its output.
+typed() {
+	say "n$1# ${*:2}"
+	node_exec "$@" > "$RIG_ST/typed" 2>&1 || { excerpt < "$RIG_ST/typed"; return 1; }
+	grep . "$RIG_ST/typed" | excerpt
 }
+output_has() { grep -q -- "$1" "$RIG_ST/typed"; }
+
+# The nodes share this machine's processors, so -P keeps corosync from taking real-time priority.
+node_joins() {
+	say "n$1# cman_tool join"
+	typed "$1" cman_tool join -P > "$RIG_ST/joined" || { cat "$RIG_ST/joined"; return 1; }
+}
+
+seconds_until() { ms_between "$since" "$1" | awk '{ printf "%.1f", $1 / 1000 }'; }
 
 began=$(rig_now)
 echo
 echo "${bold}A quorum disk for corosync: three nodes, one shared disk, no arbitrator${plain}"
-say "" "Three real corosync $(corosync -v | sed -n 's/.*version .\([0-9.]*\).*/\1/p') nodes run in namespaces on this machine. Each has its own" \
-	"network link, fence device and path to one shared disk. Each node has 1 vote and the" \
-	"quorum disk has 2, so quorum needs 3 of 5 votes. Your disks and networks are not touched." \
-	"The times show when each node's corosync reported a change, from the start of the step."
+say "" "Three real corosync nodes run in namespaces on this machine. Each has its own" \
+	"network link, fence device and path to one shared disk. Your disks and" \
+	"networks are not touched."
+rig_start 3 token=5500 interval=300 tko=10 lun=faulty
+router_start
+for n in 1 2 3; do
+	packages_install $n
+	cluster_conf_print | cluster_conf_install $n
+done
 
-title "mkqdisk labels the quorum disk"
-rig_start 3 token= default_times=1 label=demo
-say "# mkqdisk -c /dev/qlun -l demo"
-mkqdisk_in 1 -y -c /dev/qlun -l demo 2>&1 | grep -E "^(mkqdisk|Writing)" | excerpt
-say "" "The timeouts are the defaults for three nodes. qdiskd writes a heartbeat every $CONF_INTERVAL_MS ms." \
-	"A node that is silent on the disk and the network is declared dead when corosync drops it."
+title "mkqdisk labels the shared disk"
+say "n1# mkqdisk -y -c /dev/qlun -l demo"
+mkqdisk_in 1 -y -c /dev/qlun -l demo | grep ^Writing | excerpt
+mkqdisk_in 2 -f demo > /dev/null
 
-title "Three nodes start corosync and qdiskd"
-corosync_start 1 2 3
-qdiskd_start 1 2 3
-await 90 agree 1 2 3
-timeline
-say "" "The nodes have elected n$(a_master) as master. Every node in its partition gets the disk's votes:" ""
-votes
-say "" "# corosync-quorumtool -s       (on n2)"
-quorumtool 2 | sed -n '/^Votequorum/,$p' | grep . | excerpt
-say "" "# mkqdisk -L -d -d -d -d -d    (on n1, to show the contents of the disk)"
-mkqdisk_in 1 -L -d -d -d -d -d 2>&1 | grep -E '^/dev|Label:|Status block|Last updated on|State:' | excerpt
+title "cluster.conf names the disk and a heuristic"
+excerpt <<< "$stanza"
+say "" "Each node has 1 vote and the disk has 2, so quorum needs 3 of 5. qdiskd writes" \
+	"a heartbeat to the disk every 0.3 s, and a node that misses 10 is fenced." \
+	"The heuristic pings the router."
 
-first=$(a_master)
-title "n$first, the master, loses power"
-node_power_cut "$first"
-# shellcheck disable=SC2046	# lists of words
-await 120 agree $(others "$first")
-timeline
-fenced "$first"
-# shellcheck disable=SC2046
-never_lost_quorum $(others "$first") "$since"
-say "The other two nodes never lost quorum. The new master is n$(master_of "$(others "$first" | cut -d ' ' -f 1)"):" ""
-votes
-
-second=$(master_of "$(others "$first" | cut -d ' ' -f 1)")
-last=$(others "$first" | tr ' ' '\n' | grep -vx "$second")
-title "n$second, the new master, loses power too"
-node_power_cut "$second"
-await 120 agree "$last"
-timeline
-fenced "$second"
-never_lost_quorum "$last" "$since"
-say "The last node, n$last, stays quorate with its own vote and the two votes of the disk:" ""
-votes
-
-title "Both nodes are powered on again"
-cluster_join 1 2 3
+title "The nodes join"
+for n in 1 2 3; do node_joins $n; done
 await 120 agree 1 2 3
-timeline
-no_node_fenced "$since"
-never_lost_quorum "$last" "$since"
-say "Both have rejoined, and n$last has kept quorum throughout:" ""
+typed 1 cman_tool status
+output_has '^Total votes: 5$'
+
+title "n3 loses only the disk; its network still works"
+lun_path 3 err rw
+await 60 fenced_once 3 "$since"
+node_died 3 "$since" power
+say "qdiskd has fenced n3 at tko expiry, $(seconds_until "$(died_at 3 "$since")") s after the fault." ""
+await 120 agree 1 2
+never_lost_quorum 1 2 "$since"
 votes
 
-master=$(a_master)
-cut=$(a_follower 1)
-with=$(a_follower 2)
-winners=$(printf '%s\n' "$master" "$with" | sort -n | tr '\n' ' ' | sed 's/ $//')
-title "The network splits into {$(comma "$winners")} and {$cut}; both sides still reach the disk"
-rig_split "$winners" "$cut"
-# shellcheck disable=SC2086	# a list of words
-await 120 agree $winners
-await 120 node_blocked "$cut" "$cut"
-timeline
-# shellcheck disable=SC2086
-never_lost_quorum $winners "$since"
-no_node_fenced "$since"
-say "Only the partition with more nodes keeps quorum. Pacemaker, which this demo does not run," \
-	"would now fence n$cut. After the winners had reported their new membership, n$cut still" \
-	"reported the old one as quorate for $(quorum_overlap_ms "$master" "$(comma "$winners")" "$cut" "$since") ms." ""
-votes
+title "qdisk-tool explains what has happened"
+typed 1 qdisk-tool why
+output_has '^n3 was fenced'
+output_has '^Cause:.*quorum disk'
+say "" "The path is repaired, and n3 boots."
+lun_path 3 ok
+node_boot 3
+node_joins 3
+await 120 agree 1 2 3
 
-title "The network is repaired"
+title "The network splits into {n1, n2} and {n3}; only n3 reaches the router"
+rig_split 3 "1 2"
+await 120 agree 3
+for n in 1 2; do await 60 node_blocked $n 1,2; done
+no_node_fenced "$since"
+say "The heuristic decides: n3 gets the disk's votes, although it is outnumbered." ""
+votes
+say "" "Pacemaker would now fence n1 and n2. Here, the network is repaired instead."
 rig_heal
 await 120 agree 1 2 3
-timeline
 
-title "The demo checks for split brain"
+title "n1 and n2 lose power"
+node_power_cut 1 2
+await 120 agree 3
+for n in 1 2; do await 60 fenced_once $n "$since"; done
+never_lost_quorum 3 "$since"
+say "n3 is the last man standing. It has fenced both, and has never lost quorum." ""
+votes
+
 assert_no_split_brain
-[ "$(grep -c ' ok$' "$RIG_ST/fence.log")" = 2 ]
-say "Two separate partitions were never both quorate ($(sed 's/^no-split-brain holds: //' "$RIG_ST/split_brain.out"))." \
-	"There were $(grep -c ' ok$' "$RIG_ST/fence.log") fencing operations, one for each node that lost power." \
-	"" "The demo took $(ms_between "$began" "$(rig_now)" | sed 's/...$//') s. It now removes its nodes and its disk."
-echo
+[ "$(grep -cE ' (off|reboot) .* ok$' "$RIG_ST/fence.log")" = 3 ]
+since=$began
+say "" "Two separate partitions were never both quorate, and only the three failed" \
+	"nodes were fenced. The demo took $(seconds_until "$(rig_now)") s, and now removes its nodes. Next:" "" \
+	"    make demo DEMO=failover   a web server fails over under Pacemaker" \
+	"    make playground           a live cluster that you can break yourself"

@@ -149,7 +149,11 @@ cgroup_make() {
 	if [ -n "$RIG_CGROUP" ]; then mkdir "$RIG_CGROUP" 2> /dev/null || RIG_CGROUP=; fi
 }
 cgroup_remove() {
-	[ -z "$RIG_CGROUP" ] || find "$RIG_CGROUP" "/sys/fs/cgroup/memory/${RIG_TOP##*/}" -depth -type d -exec rmdir {} + 2> /dev/null
+	[ -n "$RIG_CGROUP" ] || return 0
+	# After a signal, the nodes may still be running.
+	[ ! -e "$RIG_CGROUP/cgroup.kill" ] || echo 1 > "$RIG_CGROUP/cgroup.kill"
+	await 5 grep -q 'populated 0' "$RIG_CGROUP/cgroup.events"
+	find "$RIG_CGROUP" "/sys/fs/cgroup/memory/${RIG_TOP##*/}" -depth -type d -exec rmdir {} + 2> /dev/null
 }
 
 # With RIG_KEEP, copy the state of the rig to a directory that outlives it.

@@ -34,14 +34,15 @@ as_root=$(dirname "$0")/root
 build="gcc libc6-dev make pkg-config libaio-dev libxml2-dev libqb-dev libblkid-dev
 zlib1g-dev libcorosync-common-dev libvotequorum-dev libcmap-dev libcfg-dev
 libcpg-dev libquorum-dev libjson-c-dev pacemaker-dev corosync"
-demo="$build iproute2 procps util-linux mount tini socat jq"
+demo="$build iproute2 procps util-linux mount tini socat jq libfuse3-dev iputils-ping"
 # Ubuntu splits the agents into -base and -extra. The package fence-agents comes last, because since
 # Debian 13 it pulls in every agent, the SDKs of all clouds, and multipathd, which it enables.
 agents="resource-agents|resource-agents-base resource-agents|resource-agents-extra
 fence-agents-ipmilan|fence-agents-base|fence-agents fence-agents-dummy|fence-agents-extra|fence-agents"
-test="$demo $agents libcmocka-dev libfuse3-dev libxml2-utils iputils-ping psmisc kmod strace valgrind
+test="$demo $agents libcmocka-dev libxml2-utils psmisc kmod strace valgrind
 e2fsprogs bsdextrautils mandoc patch pacemaker pacemaker-cli-utils
-ipmitool openipmi sbd busybox nftables logrotate clang libclang-rt-dev qemu-system-x86 cpio"
+ipmitool openipmi sbd busybox nftables logrotate"
+clang="clang libclang-rt-dev"
 
 # `make dist` needs git only in a clone.
 git=
@@ -55,10 +56,10 @@ case ${1:-} in
 --rig) want= ;;
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
---lint) want="$test clang-format clang-tidy cppcheck shellcheck prometheus" ;;
+--lint) want="$test $clang clang-format clang-tidy cppcheck shellcheck prometheus" ;;
 --sbuild) want="$git dpkg-dev binutils mmdebstrap arch-test sbuild uidmap" ;;
---coverage) want="$test llvm acl" ;;
---all) want="$test git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
+--coverage) want="$test $clang llvm acl" ;;
+--all) want="$test $clang qemu-system-x86 cpio git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
 *) want=$test ;;
 esac
 

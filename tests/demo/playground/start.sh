@@ -1,0 +1,78 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# start.sh: start a pair with a quorum disk, Pacemaker, a web server and simulated BMCs, and open a shell
+# in which the user can examine and break it. `make playground` runs this script. Without a terminal, the
+# shell reads its commands from standard input. The cluster ends with the shell, as does any rig.
+# shellcheck source=tests/integration/cluster/cluster.sh
+. "$(dirname "$0")/../../integration/cluster/cluster.sh"
+# shellcheck source=tests/lib/rig/pacemaker.sh
+. "$RIG_DIR/pacemaker.sh"
+# shellcheck source=tests/lib/rig/bmc.sh
+. "$RIG_DIR/bmc.sh"
+# shellcheck source=tests/integration/service/clusters.inc
+. "$(dirname "$0")/../../integration/service/clusters.inc"
+# shellcheck source=tests/demo/nodes.inc
+. "$(dirname "$0")/../nodes.inc"
+[ -c /dev/fuse ] || { echo "The playground needs /dev/fuse. Run 'modprobe fuse' as root." >&2; exit 1; }
+RIG_LIMIT=0 # no limit
+cluster_enter "$@"
+# shellcheck source=tests/demo/demo.inc
+. "$(dirname "$0")/../demo.inc"
+
+here=$(cd "$(dirname "$0")" && pwd)
+TRANSPORT=knet LUN=faulty POWER_WAIT=0
+stanza="<quorumd label=\"rig\" path_timeout=\"15\">
+<heuristic program=\"qdisk-ping $ROUTER\" interval=\"1\" tko=\"3\"/></quorumd>"
+
+# The rule is that of ocf_qdisk_health(7).
+resources_print() {
+	primitive fence stonith:fence_qdisk
+	primitive qdisk-health ocf:qdisk:health monitor=2 | clone health
+	web_service 1
+	echo "<rsc_location id='fit' rsc='web'><rule id='unfit' score='-INFINITY' boolean-op='or'>" \
+		"<expression id='unknown' attribute='qdisk-health' operation='not_defined'/>" \
+		"<expression id='red' attribute='qdisk-health' operation='eq' value='red'/></rule></rsc_location>"
+}
+
+pair_start() {
+	local n conf
+	nodes_boot 2
+	router_start
+	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
+	resources_print | pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
+	conf=$(cluster_conf_print)
+	for n in 1 2; do
+		packages_install $n
+		xmllint --format - <<< "${conf%<quorumd*}$stanza</cluster>" | cluster_conf_install $n
+		ln -s "$here/boot.sh" "$RIG_ST/n$n/boot.local"
+		node_respawn $n 1
+		node_spawn $n "$here/boot.sh" 0 >> "$RIG_ST/n$n/console" 2>&1
+	done
+	: > "$RIG_ST/page.log"
+	rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"
+	await 180 pacemaker_online 1 2
+	await 180 served_by 1
+	node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
+	for n in 1 2; do await 90 status_is $n .safe true; done
+}
+
+commands_install() {
+	local name
+	mkdir "$RIG_ST/bin"
+	for name in n1 n2 fail restore show live help; do ln -s "$here/command.sh" "$RIG_ST/bin/$name"; done
+	PATH=$RIG_ST/bin:$PATH
+	printf '%s\n' 'enable -n help' "PS1='playground# '" 'unset HISTFILE BASH_ENV' \
+		'complete -W "n1 n2 power cable disk router" fail restore' > "$RIG_ST/bashrc"
+}
+
+echo "Starting two nodes, which takes about half a minute."
+pair_start < /dev/null
+commands_install
+"$RIG_ST/bin/help"
+
+# With an empty /run, a "systemctl" or "reboot" that was meant for a node cannot reach this machine's systemd.
+mount -t tmpfs playground /run
+status=0
+BASH_ENV=$RIG_ST/bashrc in_switch bash --rcfile "$RIG_ST/bashrc" || status=$?
+echo "The playground now removes its nodes and its disk."
+[ -t 0 ] || exit $status
