@@ -231,6 +231,8 @@ judge() {
 example() { sed -n "/^ *<cluster /,/^ *<\/cluster>/p" "$1"; }
 
 examples() {
+	example README >"$dir/readme.conf"
+	check readme_example_is_valid judge "$dir/readme.conf"
 	example man/qdisk.5 >"$dir/qdisk.conf"
 	check qdisk_5_example_is_valid judge "$dir/qdisk.conf"
 	example man/qdisk-setup.7 >"$dir/guide.conf"

@@ -60,10 +60,11 @@ readme_builds_packages() {
 next_version() { awk -F '[-.~+]' '{ print $2 "." $3 "." $4 + 1 }' <<<"${archive##*/}"; }
 
 # The machines have no route to a Debian mirror, so apt downloads what they need in advance.
+# cman-compat needs only our own packages.
 dependencies_are_downloaded() {
 	rm -rf "$at"/bare/root/{build,next}
 	cp -r "$at"/packages/* "$at/bare/root" &&
-		inside "$at/bare" "cd /root; apt-get update; $(readme 'apt install' | sed 's/$/ --download-only/')"
+		inside "$at/bare" "cd /root; apt-get update; $(readme 'apt install' | sed '/cman-compat/d; s/$/ --download-only/')"
 }
 
 readme_installs_packages() {
@@ -137,13 +138,36 @@ cables_plug() { in_switch nft flush ruleset; }
 # The simulated BMC cannot negotiate a cipher suite.
 BMC_LOGIN+=' cipher=3'
 
+votes_are_as_in_the_readme() {
+	diff <(readme '[A-Z].* votes: [0-9]$' | sed 's/^ *//') <(machine 1 cman_tool status | grep votes)
+}
+
+readme_creates_cluster_from_cluster_conf() {
+	local n prompt command nodes
+	for n in 1 2; do
+		pcsd_prepare $n && readme ' *<' | machine $n tee /etc/cluster/cluster.conf || return 1
+	done
+	while read -r prompt command; do
+		nodes=1
+		[ "$prompt" != 'all#' ] || nodes='1 2'
+		for n in $nodes; do machine "$n" sh -ec "${command/mapper\//}" <<< yes || return 1; done
+	done < <(readme '(all|n1)# ')
+	await votes_are_as_in_the_readme
+}
+
+cluster_conf_is_removed() {
+	local n
+	for n in 2 1; do machine $n sh -ec 'cman_tool leave; rm /etc/cluster/cluster.conf' || return 1; done
+}
+
 readme_creates_cluster() {
 	readme 'qdisk-tool add-disk' && pcsd_prepare 1 && pcsd_prepare 2 && cluster_create 1 2 &&
 		machine 1 qdisk-tool test-fence && machine 2 qdisk-tool test-fence
 }
 
-readme_creates_service() {
-	machine 1 sh -ec "$(readme 'pcs resource create')" && await client_is_served && await cluster_is_healthy
+service_is_created() {
+	machine 1 pcs resource create address IPaddr2 ip=$SERVICE_ADDRESS cidr_netmask=24 &&
+		await client_is_served && await cluster_is_healthy
 }
 
 client_is_served() { in_switch ping -q -c 1 -W 1 $SERVICE_ADDRESS > /dev/null; }
@@ -197,7 +221,7 @@ runs_installed_program() { machine "$1" test "/proc/$(machine "$1" systemctl sho
 node_upgrade() {
 	local before
 	before=$(installed_version "$1")
-	machine "$1" sh -ec 'cd; apt install ./next/qdisk_*.deb ./next/qdisk-pcs_*.deb' &&
+	machine "$1" sh -ec 'cd; apt install ./next/qdisk_*.deb ./next/qdisk-pcs_*.deb ./next/cman-compat_*.deb' &&
 		[ "$(installed_version "$1")" != "$before" ] && runs_installed_program "$1" && await cluster_is_healthy
 }
 
@@ -249,8 +273,10 @@ fi
 step dependencies_are_downloaded
 step network_and_bmcs_start
 step readme_installs_packages
+step readme_creates_cluster_from_cluster_conf
+step cluster_conf_is_removed
 step readme_creates_cluster
-step readme_creates_service
+step service_is_created
 for fault in cable_pull machine_off; do
 	for node in 1 2; do step service_survives $fault $node; done
 done
