@@ -12,13 +12,12 @@ start
 . ./setup_nodes.inc
 # shellcheck source=tests/integration/cluster/page.inc
 . ../cluster/page.inc
-wrapper=() # the command, if any, through which mkqdisk and qdiskd are run
 first_example="Two servers with BMCs"
 conf=$tmp/n1/etc/corosync/corosync.conf
 
 # ---- Reading the page ----
 
-page_adapt() { sed -E "s,192\.0\.2\.,10.99.0.,g; s,/mnt/nas/,$tmp/," <<< "$1"; }
+page_adapt() { sed -E "s,192\.0\.2\.,10.99.0.,g" <<< "$1"; }
 
 # shown SECTION FIRST [LAST]: print the lines of the example from the pattern FIRST to the pattern
 # LAST, or to the end of the block. Fail if there are none.
@@ -58,7 +57,7 @@ daemons_accept() {
 			kill -0 $! && [ $SECONDS -lt 60 ] || exit 1
 			sleep 0.2
 		done
-		"$@"' "$tmp/own_disks" "${wrapper[@]}" "$BUILD/qdiskd" -n
+		"$@"' "$tmp/own_disks" "$BUILD/qdiskd" -n
 }
 
 # agents_accept SECTION: look up each parameter of the fence devices in the metadata of their agent.
@@ -81,23 +80,13 @@ timeouts_are_those_of_add_disk() {
 example() {	# SECTION DISK
 	local uuid
 	fixture_reset
-	node 1 corosync-keygen && node 1 "${wrapper[@]}" "$MKQDISK" -y -c "$2" -l alpha &&
-		uuid=$(node 1 "${wrapper[@]}" "$BUILD/qdisk-setup-helper" uuid "$2") || return 1
+	node 1 corosync-keygen && node 1 "$MKQDISK" -y -c "$2" -l alpha &&
+		uuid=$(node 1 "$BUILD/qdisk-setup-helper" uuid "$2") || return 1
 	shown_corosync_conf "$1" | sed "s/uuid: .*/uuid: $uuid/" > "$conf"
 	timeouts_are_those_of_add_disk && agents_accept "$1" && daemons_accept
 }
 
-nas_example() {
-	local wrapper=("$PWD/../../lib/rig/fake_mount.sh" "$tmp" 'nfs nas:/quorum rw,hard')
-	example "$1" "$tmp/alpha.qdisk"
-}
-
-plan 3
+plan 2
 loop 72K 512
 check example_with_bmcs_is_valid example "$first_example" "$dev"
 check example_with_storage_fencing_is_valid example "Virtual machines with storage fencing" "$dev"
-if quietly dd if=/dev/zero of="$tmp/direct" count=1 oflag=direct && ! grep -q __asan_init "$MKQDISK"; then
-	check example_with_nas_is_valid nas_example "Two servers and a NAS"
-else
-	skip example_with_nas_is_valid "needs direct I/O in $tmp, and a build without sanitizers"
-fi

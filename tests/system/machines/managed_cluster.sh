@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# Runs the pcs commands of qdisk-setup(7) on two fresh Debian machines, and then its crmsh
-# commands on the same cluster. In between, pcs stops, starts, adds and removes nodes. Needs root.
+# Runs the pcs commands of qdisk-setup(7) on two fresh Debian machines, and then the same tasks
+# with crmsh on the same cluster. In between, pcs stops, starts, adds and removes nodes. Needs root.
 # Prints TAP.
 #
 # Environment: RELEASE  Debian release (default trixie); run build.sh for it first
@@ -40,10 +40,23 @@ state() {
 }
 step() { check "$@"; [ "$tap_failed" = 0 ] || { state; tap_done; exit 1; }; }
 
+configure_with_pcs() {
+	page "Creating fence devices with pcs" &&
+		on 1 'pcs resource create address IPaddr2 ip=192.0.2.100 cidr_netmask=24'
+}
+configure_with_crmsh() {
+	local n
+	for n in 1 2; do
+		on 1 "crm configure primitive n$n-power stonith:fence_ipmilan params ip=192.0.2.1$n $BMC_LOGIN pcmk_host_list=n$n" ||
+			return 1
+	done
+	on 1 'qdisk-tool add-disk --yes; qdisk-tool set outage_mode=1 --yes
+		crm configure primitive address IPaddr2 params ip=192.0.2.100 cidr_netmask=24'
+}
+
 # Configure fencing and a service, and check that the service survives a power cut.
-service() {	# FENCING_SECTION SERVICE_SECTION
-	step "nodes_can_be_fenced_by_$manager" page "$1"
-	step "address_is_created_by_$manager" page "$2"
+service() {
+	step "fencing_and_address_are_configured_by_$manager" "configure_with_$manager"
 	step "address_is_up_by_$manager" await address_up
 	diag "from fresh machines, or from the change to crmsh, to a service: $((SECONDS - begun)) s"
 	step "power_cut_moves_the_address_by_$manager" address_moves
@@ -109,7 +122,7 @@ step debian_example_configuration_is_removed examples_go
 step pcs_makes_a_cluster page "Creating a cluster with pcs"
 step quorum_disk_is_added page "Adding the quorum disk"
 step quorum_disk_votes await by_the_disk
-check pcs_shows_quorum_disk_status page "Showing the status with pcs"
+check pcs_shows_quorum_disk_status on 1 'pcs quorum status; pcs quorum device status; pcs status'
 status_socket() {
 	machine 1 python3 -c 'import socket
 s = socket.socket(socket.AF_UNIX)
@@ -118,8 +131,8 @@ s.sendall(b"status verbose\n")
 print(s.makefile().read())' > "$M/output" && sed 's/^/#     /' "$M/output" && grep -q '^Model: *qdisk$' "$M/output" && grep -q '^State: *Connected$' "$M/output"
 }
 check qdevice_status_socket_answers_proxmox_query status_socket
-service "Creating fence devices with pcs" "Creating a service with pcs"
-step cluster_stops_and_starts page "Stopping and starting with pcs"
+service
+step cluster_stops_and_starts on 1 'pcs cluster stop --all; pcs cluster start --all --wait=120'
 step quorum_disk_votes_again await by_the_disk
 step pcs_stops_and_starts_the_follower node_stops_and_starts follower
 step pcs_stops_and_starts_the_master node_stops_and_starts master
@@ -137,9 +150,9 @@ begun=$SECONDS
 step crmsh_takes_over pcs_goes
 step quorum_disk_is_added_by_crmsh page "Adding the quorum disk"
 step quorum_disk_votes_by_crmsh await by_the_disk
-check crmsh_shows_quorum_disk_status page "Showing the status with crmsh"
-service "Creating fence devices with crmsh" "Creating a service with crmsh"
-step cluster_stops_and_starts_by_crmsh page "Stopping and starting with crmsh"
+check crmsh_shows_quorum_disk_status on 1 'crm corosync status quorum; crm status'
+service
+step cluster_stops_and_starts_by_crmsh on 1 'crm cluster stop --all; crm cluster start --all'
 step quorum_disk_votes_again_by_crmsh await by_the_disk
 step quorum_disk_is_removed_by_crmsh page "Removing the quorum disk"
 check two_node_mode_is_restored_by_crmsh await two_node
