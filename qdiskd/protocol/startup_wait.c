@@ -166,8 +166,8 @@ static void spared_update(struct qd_state *s, const struct qd_input *in)
 	}
 }
 
-/* Return true if Pacemaker is starting in a partition that would have no quorum without the disk. It
- * does not know that the absent nodes were stopped or fenced, so with quorum it would reset them. */
+/* Return true if Pacemaker starts in a partition that would have no quorum without the disk. It
+ * does not know that the absent nodes were stopped or fenced, and would reset them. */
 static bool pacemaker_starts_in_minority(const struct qd_state *s, const struct qd_input *in)
 {
 	if (!s->params.startup_fence_delay_ms || in->fencing.startup != QD_STARTUP_FENCES)

@@ -7,8 +7,8 @@
 #	planned.sh random COUNT	run that many random sequences, on two and three nodes in turn
 #	planned.sh --list	print the fixed sequences
 #
-# A sequence is the number of nodes and a list of steps (steps.inc), such as 2,stop:21,start:1. It is
-# run on a cluster without a quorum disk, and on each kind of cluster with one. The latter is worse if
+# A sequence is the number of nodes and the steps (steps.inc), such as 2,stop:21,start:1. It is
+# run on a cluster without a quorum disk, and on each kind with one. The latter is worse if
 # a step does any harm (work.sh) that the same step does not do without the disk.
 #
 # The environment is that of service.sh. SERVICE_SEED determines the random sequences.

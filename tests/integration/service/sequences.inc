@@ -43,7 +43,7 @@ fixed_sequences() {
 # The functions below share the state that the steps so far have produced:
 #
 #	up, down   the nodes that run the cluster software, and the others, as strings of digits
-#	formed     1 if all nodes have been up since Pacemaker last started from nothing, otherwise 0
+#	formed     1 if all nodes were up since Pacemaker last started from nothing, otherwise 0
 #	undo       for each setting that is changed, the step that changes it back
 
 # shuffle DIGITS: set $shuffled. A subshell would not advance the random numbers.
@@ -82,14 +82,14 @@ steps_offer() {
 	offers+=({stop,stop,shutdown,reboot,restart,restart_pacemaker}":$n")
 	[ -z "${undo[device]:-}" ] || return 0
 	offers+=({stop,shutdown}":$shuffled")
-	if ((formed)) && [ "$up" != "$n" ] && [ -z "${undo[fencing]:-}${undo[maintenance]:-}" ]; then
+	if ((formed)) && [[ $up != "$n" && -z ${undo[fencing]:-}${undo[maintenance]:-} ]]; then
 		offers+=("fence:$n"{,})
 	fi
 }
 
 sequence_extend() {
 	local nodes=${1#*:}
-	# A waiting Pacemaker fences the third node as soon as the second gives it quorum, even without
+	# A waiting Pacemaker fences the third node once the second gives it quorum, even without
 	# a disk. If both started in one step, the result would depend on the timing.
 	if [[ $1 == start:?? && -n $up ]] && ((!formed)); then
 		sequence+=,start:${nodes:0:1},start:${nodes:1}

@@ -34,7 +34,7 @@ cluster_enter "$@"
 
 POWER_WAIT=0 TRANSPORT=knet
 
-# The cluster is at rest if Pacemaker is idle, and nothing has happened for QUIET_S. A service that is
+# The cluster is at rest if Pacemaker is idle and nothing happens for QUIET_S. A service that is
 # down gets DOWN_S to start. A cluster that is still busy after LIMIT_S is judged as it is.
 QUIET_S=5 DOWN_S=20 LIMIT_S=180
 
@@ -48,7 +48,9 @@ pacemaker_is_at_rest() {
 	[[ ${states:-S_IDLE} == *S_IDLE* ]]
 }
 
-activity() { cat "$RIG_ST/events" "$RIG_ST"/n?/samples | grep -cE ' (quorum|asked|death|boot|ends)'; }
+activity() {
+	cat "$RIG_ST/events" "$RIG_ST"/n?/samples | grep -cE ' (quorum|asked|death|boot|ends)'
+}
 
 come_to_rest() {
 	local began=$SECONDS before idle_since=''
