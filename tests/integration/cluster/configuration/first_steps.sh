@@ -27,7 +27,10 @@ add_changes_nothing_without_consent() {
 	pair_starts
 	fails add-disk /dev/qlun
 	output_has 'without a terminal'
+	primitive storage stonith:fence_scsi | cib_write
 	succeeds add-disk /dev/qlun --show
+	refute grep -E 'to freeze|outage_mode' "$RIG_ST/output" # these need power fencing
+	rm "$RIG_ST/cib.xml"
 	output_has '^-.*two_node: 1'
 	add_on_a_terminal no
 	tool_ends 1
@@ -65,6 +68,15 @@ harmful_changes_are_refused() {
 	refuses 'at least two nodes' remove-node n2
 }
 
+remove_plans_a_fence_delay_and_the_old_policy() {
+	succeeds remove-disk --show
+	output_has 'set the fence delay pcmk_delay_max=20 '
+	output_has 'from freeze back to stop'
+	primitive power stonith:fence_ipmilan | cib_write
+	succeeds remove-disk --show
+	output_has 'set the fence delay pcmk_delay_max=15s '
+}
+
 pair_without_fencing_does_not_get_two_node() {
 	cib_write < /dev/null
 	succeeds remove-disk --show
@@ -78,6 +90,14 @@ hook() {
 		printf "#!/bin/sh\necho \$*\n" > /usr/bin/systemctl; chmod 755 /usr/bin/systemctl'
 	node_exec 1 env PATH="$RIG_BUILD:$PATH" "$RIG_DIR/../../../qdiskd/packages/qdisk-package-hook" "$1" \
 		> "$RIG_ST/output" 2>&1
+}
+
+upgrade_keeps_a_daemon_that_would_not_start_again() {
+	sed -i 's/outage_mode: 1/outage_mode: maybe/' "$RIG_ST/n1/corosync.conf"
+	hook restart
+	sed -i 's/outage_mode: maybe/outage_mode: 1/' "$RIG_ST/n1/corosync.conf"
+	output_has 'would not start'
+	refute grep try-restart "$RIG_ST/output"
 }
 
 upgrade_restarts_qdiskd_while_both_nodes_run() {
@@ -103,7 +123,9 @@ scenario add_changes_nothing_without_consent
 scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
 scenario add_asks_once_and_confirms_the_vote
 scenario harmful_changes_are_refused
+scenario remove_plans_a_fence_delay_and_the_old_policy
 scenario pair_without_fencing_does_not_get_two_node
+scenario upgrade_keeps_a_daemon_that_would_not_start_again
 scenario upgrade_restarts_qdiskd_while_both_nodes_run
 scenario last_node_is_neither_changed_nor_restarted_nor_stopped
 tap_done
