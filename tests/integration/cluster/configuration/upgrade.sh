@@ -92,6 +92,12 @@ no_restart_during_a_change_of_disk() {
 	conf_revert
 }
 
+no_restart_in_a_maintenance_window() {
+	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance 10m > /dev/null
+	declines "a maintenance window is open"
+	node_exec 1 "$RIG_BUILD/qdisk-tool" maintenance end > /dev/null
+}
+
 no_restart_with_a_watchdog() {
 	watchdog_start 1
 	conf_edit 's|<quorumd |&watchdog="/run/fakedog/watchdog" |'
@@ -137,6 +143,7 @@ scenario removal_from_a_member_is_not_silent
 scenario no_restart_if_the_installed_version_rejects_the_configuration
 scenario no_restart_if_the_disk_cannot_be_found
 scenario no_restart_during_a_change_of_disk
+scenario no_restart_in_a_maintenance_window
 scenario no_restart_with_a_watchdog
 scenario sole_survivor_is_neither_restarted_nor_stopped
 tap_done
