@@ -25,14 +25,13 @@ static void on_line(void *arg, const char *line)
 
 int journal_read(struct timeline *ret)
 {
+	/* Any user can write to the journal under the daemon's name, but cannot forge _UID. A system
+	 * without a journal is no error. */
+	static const char script[] =
+		"command -v journalctl > /dev/null && exec timeout -k1 9 journalctl -q --no-pager "
+		"-oexport --output-fields=QDISK_RECORD \"$1\" SYSLOG_IDENTIFIER=qdiskd _UID=0";
 	char lines[32];
-	/* Any user can write to the journal under the daemon's name, but cannot forge _UID. */
-	const char *const argv[] = { "timeout",	 "-k1",
-				     "9",	 "journalctl",
-				     "-q",	 "--no-pager",
-				     "-oexport", "--output-fields=QDISK_RECORD",
-				     lines,	 "SYSLOG_IDENTIFIER=qdiskd",
-				     "_UID=0",	 NULL };
+	const char *const argv[] = { "/bin/sh", "-c", script, "sh", lines, NULL };
 
 	*ret = (struct timeline){ .from_journal = true };
 	ret->event = calloc(ENTRIES_MAX, sizeof(*ret->event));
