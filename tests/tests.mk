@@ -149,8 +149,8 @@ suites_without_root := unit sim model mutants fuzz
 
 # The tests of `make check`, and their environment. The longest test comes first. Tests that load all
 # CPUs are left to check-all.
-short_tests := tests/integration/service/cable.sh $(short_sim) $(check_promises) $(check_unit) \
-	$(check_heuristics) $(check_device)
+short_tests := tests/integration/service/cable.sh $(short_sim) $(check_promises) \
+	$(check_device) $(check_heuristics) $(check_unit)
 short_env := ROUNDS=3
 
 ifeq ($(TESTS),)
