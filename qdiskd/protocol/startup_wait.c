@@ -2,7 +2,7 @@
 /* The startup wait: decides for which absent nodes a starting partition waits.
  *
  * A partition is starting if none of its nodes has been quorate since its corosync started. A
- * minority also becomes a starting partition when its Pacemaker starts anew. While it waits, its
+ * minority also becomes a starting partition when its Pacemaker starts again. While it waits, its
  * nodes stay in QD_STATE_NONE, in which they neither vote, bid nor fence, and outrank no other
  * node. It waits for two kinds of node:
  *
