@@ -28,6 +28,7 @@ pair_starts() {
 	rm "$RIG_ST"/n?/cluster.conf
 	node_boot 1 2
 	for n in 1 2; do
+		node_exec $n rm -f /usr/bin/systemctl # it would report the units of the host, such as sbd
 		node_exec $n rm -rf /var/lib/qdisk
 		node_exec $n ln -sf "$RIG_ST/n$n/corosync.conf" /etc/corosync/corosync.conf
 	done
