@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# shellcheck disable=SC2317	# called by name
+# shellcheck disable=SC2119,SC2317	# arguments are optional; called by name
 # first_steps.sh: one complete "qdisk-tool add-disk", and what the scripts that change a cluster must
 # refuse. Each scenario continues the previous one. add_remove_disk.sh and upgrade.sh have the rarer cases.
 # shellcheck source=tests/integration/cluster/configuration/pair.inc
