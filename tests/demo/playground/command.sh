@@ -72,7 +72,7 @@ state_print() {
 	failed=$(find "$RIG_ST"/n? -maxdepth 1 -name 'failed.*' | sed 's|.*/\(n.\)/failed.|\1 |' | paste -sd ,)
 	failed=${failed:-nothing}
 	printf '\n    %-12s %s' "Web server:" "$server" "Failed:" "${failed//,/, }" \
-		"Fencings:" "$(fence_count 1 0) of n1, $(fence_count 2 0) of n2"
+		"Went down:" "n1 $(node_deaths 1 0 | wc -l) times, n2 $(node_deaths 2 0 | wc -l) times"
 	echo
 }
 
