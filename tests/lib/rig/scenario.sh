@@ -13,13 +13,15 @@
 #
 # On failure, print the failing line and save the logs, the samples and the disk image.
 scenario() {
-	local began=$SECONDS verdict
+	local began=$SECONDS verdict stall_ms=${LATE_MS:-0}
 	lateness_begin
 	scenario_try "$1"
 	verdict=$?
 	lateness_end
-	if [ $verdict = 1 ] && [ "$LATE_MS" -gt $((${CONF_INTERVAL_MS:-100} / 2)) ]; then
-		retry_alone "$1: the machine stood still for $LATE_MS ms"
+	# A stall late in the previous scenario may have cost a node without failing that scenario.
+	[ "$LATE_MS" -le "$stall_ms" ] || stall_ms=$LATE_MS
+	if [ $verdict = 1 ] && [ "$stall_ms" -gt $((${CONF_INTERVAL_MS:-100} / 2)) ]; then
+		retry_alone "$1: the machine stood still for $stall_ms ms"
 	fi
 	if [ $verdict = 0 ]; then
 		ok "$1"
