@@ -86,15 +86,15 @@ endif
 # ---- Programs: each is its file with main(), linked against one common archive ----
 
 qdiskd_main := qdiskd/daemon/main.c
-qdisk-tool_main := qdiskd/tool/main.c
-check_qdisk_main := qdiskd/agents/check_qdisk.c
-fence_qdisk_main := qdiskd/agents/fence_qdisk.c
-qdisk-readconf_main := qdiskd/config/readconf.c
-qdisk-check-agents_main := qdiskd/config/check_agents.c
-qdisk-fence-helper_main := qdiskd/agents/fence_helper.c
-qdisk-query-device_main := qdiskd/pacemaker/query_device.c
-qdisk-fencer-listener_main := qdiskd/pacemaker/listener.c
-qdisk-setup-helper_main := qdiskd/setup/helper.c
+qdisk-tool_main := qdiskd/tools/tool/main.c
+check_qdisk_main := qdiskd/tools/agents/check_qdisk.c
+fence_qdisk_main := qdiskd/tools/agents/fence_qdisk.c
+qdisk-readconf_main := qdiskd/io/config/readconf.c
+qdisk-check-agents_main := qdiskd/io/config/check_agents.c
+qdisk-fence-helper_main := qdiskd/tools/agents/fence_helper.c
+qdisk-query-device_main := qdiskd/io/pacemaker/query_device.c
+qdisk-fencer-listener_main := qdiskd/io/pacemaker/listener.c
+qdisk-setup-helper_main := qdiskd/tools/change/helper.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
 cman_tool_main := cman-shim/cman_tool/main.c
@@ -105,9 +105,9 @@ scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdi
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
-libcman_also := qdiskd/system/thread.c
+libcman_also := qdiskd/io/system/thread.c
 archive_src := $(filter-out $(foreach p,$(programs),$($p_main)) $(libcman_src), \
-	$(sort $(wildcard qdiskd/*/*.c mkqdisk/*.c cman-shim/*/*.c)))
+	$(sort $(wildcard qdiskd/*/*.c qdiskd/*/*/*.c mkqdisk/*.c cman-shim/*/*.c)))
 
 obj = $(patsubst %.c,$B/obj/%.o,$(1))
 pkg_libs = $(shell $(PKG_CONFIG) --libs $(1))
@@ -162,7 +162,7 @@ $(call obj,$(libcman_src) $(libcman_also)): extra_cppflags = -fPIC -fvisibility=
 # Like CMAN's, "cman_tool -V" prints the time of the build. Package builds fix it with SOURCE_DATE_EPOCH.
 $(call obj,$(cman_tool_main)): extra_cppflags = -Wno-date-time
 
-$(scripts:%=$B/%): $B/%: $$(wildcard qdiskd/*/$$*)
+$(scripts:%=$B/%): $B/%: $$(wildcard qdiskd/*/$$* qdiskd/*/*/$$*)
 	$(Q)mkdir -p $(@D) && cp $< $@
 
 $B/libcman.so.3.0: $(call obj,$(libcman_src) $(libcman_also))
@@ -270,7 +270,7 @@ define lint_c
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 endef
 define lint_text
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/progress tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/io/*/qdisk-* qdiskd/tools/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/progress tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 	$(Q)tests/mutants/run.sh --check
 endef
@@ -342,7 +342,7 @@ define installed_files
 	$(call put,755,$(addprefix heuristics/qdisk-,$(heuristics)),$(heuristicsdir))
 	$(call put,644,heuristics/qdisk-common,$(heuristicsdir))
 	$(call put_text,755,heuristics/ocf-health,$(ocfdir)/qdisk/health)
-	$(call put_texts,644,$(wildcard qdiskd/*.service qdiskd/packages/metrics/qdisk-metrics.*),$(unitdir))
+	$(call put_texts,644,$(wildcard qdiskd/packages/systemd/*.service qdiskd/packages/metrics/qdisk-metrics.*),$(unitdir))
 	$(call put,644,$(addprefix qdiskd/packages/metrics/,qdisk.rules.yml qdisk-board.json),$(datadir)/qdisk/metrics)
 	$(call put_texts,755,qdiskd/packages/events/mail,$(datadir)/qdisk/events)
 	$(call put,644,qdiskd/packages/ansible/qdisk.yml,$(datadir)/qdisk/ansible)

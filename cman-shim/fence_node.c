@@ -13,11 +13,11 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "check/config_check.h"
-#include "config/config.h"
-#include "fence/session.h"
-#include "status/server.h"
-#include "agents/fence_client.h"
+#include "core/check/config_check.h"
+#include "io/config/config.h"
+#include "io/fence/session.h"
+#include "daemon/status/server.h"
+#include "tools/agents/fence_client.h"
 #include "libcman.h"
 
 enum { FENCE_NODE_DONE = 0, FENCE_NODE_FAILED = 1, FENCE_NODE_UNDEFINED = 2 };

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state of the local corosync, as last observed by the adapter in qdiskd/corosync/. The engine
+ * The state of the local corosync, as last observed by the adapter in qdiskd/io/corosync/. The engine
  * passes a snapshot of it to every step of the protocol.
  *
  * The daemons send three kinds of message over CPG:
- *   - an echo proves to its sender that a vote has been or can be delivered (qdiskd/corosync/echo.h).
+ *   - an echo proves to its sender that a vote has been or can be delivered (qdiskd/io/corosync/echo.h).
  *     It also tells the other daemons that the sender is running, and which quorum disk it uses. Each
  *     daemon therefore sends one in every membership, and whenever another daemon starts;
  *   - a liveness message is sent only while heartbeats are failing or missing, and distinguishes a
  *     node without the disk from a dead one (include/qd_liveness.h);
  *   - a test message is sent periodically, so that a network failure is noticed before corosync
- *     forms a new membership (qdiskd/protocol/partition.c).
+ *     forms a new membership (qdiskd/core/protocol/partition.c).
  */
 #ifndef QD_COROSYNC_H
 #define QD_COROSYNC_H
@@ -74,7 +74,7 @@ struct qd_corosync {
 	bool polled_quorate;
 
 	/* Corosync distributes a vote in a message that is not tied to a ring ID, so the vote can
-	 * take effect in a later membership. qdiskd/corosync/echo.h explains how this is
+	 * take effect in a later membership. qdiskd/io/corosync/echo.h explains how this is
 	 * tracked. */
 	bool stale_cast;	   /* a cast from an earlier membership may count in this one */
 	bool stale_cast_late;	   /* such a cast was executed late, because corosync was stalled */
@@ -83,7 +83,7 @@ struct qd_corosync {
 	bool cast_in_flight; /* such a message carries a cast */
 	bool late_cast_in_flight; /* that cast was executed late, because corosync was stalled */
 
-	/* What the daemons report to each other over CPG. See qdiskd/protocol/liveness.c. */
+	/* What the daemons report to each other over CPG. See qdiskd/core/protocol/liveness.c. */
 	qd_mask disk_failed; /* members that have reported that their quorum disk has failed */
 	/* Nodes whose qdiskd has sent a message and is not known to have exited. A node that drops
 	 * out of the membership stays in this set. */

@@ -118,7 +118,7 @@ struct qd_io_watch {
 	uint32_t fast_in_a_row; /* consecutive I/Os after which p99 was within its limit */
 };
 
-/** How many slots the reads cover. See qdiskd/engine/extent.c. */
+/** How many slots the reads cover. See qdiskd/core/engine/extent.c. */
 struct qd_read_extent {
 	uint32_t slot_count; /* the latest read covers the slots from 1 to this one */
 	/* Its result is passed to the vote guard as that of all slots on the disk. */
@@ -206,7 +206,7 @@ struct qd_engine {
 	qd_mask own_notices;  /* the nodes whose notices are in own_slot_bytes */
 	bool notices_changed; /* the last encoding of the slot has changed one of those notices */
 
-	/* The latest write to this node's slot. See qdiskd/engine/durability.c. */
+	/* The latest write to this node's slot. See qdiskd/core/engine/durability.c. */
 	struct {
 		struct qd_block block;
 		struct qd_restart_request restart_request;

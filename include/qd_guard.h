@@ -143,7 +143,7 @@ struct qd_guard {
 			until_ms; /* a grant ends at this time, unless a later block is read back */
 	} grant;
 
-	/* Outage mode. See qdiskd/guard/outage.c. */
+	/* Outage mode. See qdiskd/core/guard/outage.c. */
 	struct {
 		bool allowed;	/* see qd_guard_allow_outage_mode() */
 		bool announced; /* the block that was submitted last has QD_EXT_OUTAGE_MODE */

@@ -265,6 +265,6 @@ REASON(OUTAGE_BLOCKED,
 REASON(TURN_OVER, "this partition has not fenced the other one in time")
 /* The guard's grant from outage mode applies, while this node has the disk. */
 REASON(UNCONTESTED, "this partition is a majority of the nodes, or the only other node has stopped")
-/* See qdiskd/protocol/startup_wait.c. */
+/* See qdiskd/core/protocol/startup_wait.c. */
 REASON(STARTUP_WAIT, "waiting for a missing node; start it, or see 'qdisk-tool status'")
 #endif

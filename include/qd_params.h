@@ -20,7 +20,7 @@
  * Peers may elect a new master once a heartbeat is tko intervals old, so the node stops relying on
  * its last read one interval earlier. The withdrawal alone does not prevent split brain, because
  * corosync may apply it much later. The new master therefore also waits for this node's voting
- * mark; see qdiskd/protocol/vote.c.
+ * mark; see qdiskd/core/protocol/vote.c.
  *
  * @return (tko - 1) * interval, in milliseconds
  */

@@ -27,7 +27,7 @@
  * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
  *
  * qdisk-protocol(7) specifies the protocol and gives the purpose of each rule. Each source file in
- * qdiskd/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
+ * qdiskd/core/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
  */
 #ifndef QD_PROTOCOL_H
 #define QD_PROTOCOL_H
@@ -71,7 +71,7 @@ enum qd_io {
 /**
  * For how long the winner of a network partition may try to fence the separated nodes before it
  * withdraws the vote. The time covers a fence device that needs 8 seconds. See
- * qdiskd/protocol/turn.c.
+ * qdiskd/core/protocol/turn.c.
  */
 #define QD_TURN_MS 10000u
 

@@ -9,9 +9,9 @@
 #include <unistd.h>
 #include <sys/sysmacros.h>
 
-#include "disk/node_slots.h"
+#include "io/disk/node_slots.h"
 #include "mkqdisk.h"
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 #define WATCH_STEP_MS 250u
 

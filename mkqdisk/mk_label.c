@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "disk/kind.h"
+#include "io/disk/kind.h"
 #include "mkqdisk.h"
 
 enum answer { ANSWER_YES, ANSWER_NO, ANSWER_NONE };

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "disk/identity.h"
+#include "io/disk/identity.h"
 #include "mkqdisk.h"
 
 static void disk_print(const struct mk_options *o, const struct discover_disk *disk)

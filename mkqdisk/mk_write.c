@@ -13,7 +13,7 @@
 #include <unistd.h>
 #include <sys/random.h>
 
-#include "disk/identity.h"
+#include "io/disk/identity.h"
 #include "mkqdisk.h"
 #include "qd_eventlog.h"
 

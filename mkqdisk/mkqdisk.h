@@ -3,7 +3,7 @@
 #ifndef QD_MKQDISK_MKQDISK_H
 #define QD_MKQDISK_MKQDISK_H
 
-#include "disk/discover.h"
+#include "io/disk/discover.h"
 
 /** Exit status for every failure except a usage error, as in CMAN's mkqdisk. */
 #define MK_EXIT_REFUSED 255

@@ -11,8 +11,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "config/clusterconf.h"
-#include "config/config.h"
+#include "io/config/clusterconf.h"
+#include "io/config/config.h"
 
 /* Exit codes. CMAN's program returned the last three as -3, -2 and -1. */
 enum { VALID = 0, NO_XML = 1, INVALID = 3, NO_VERSION = 253, NOT_NEWER = 254, USAGE = 255 };

@@ -8,9 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "config/config.h"
+#include "io/config/config.h"
 #include "qd_params.h"
-#include "system/file.h"
+#include "io/system/file.h"
 
 #define COROSYNC_CONF	   "/etc/corosync/corosync.conf"
 #define COROSYNC_CONF_KEPT COROSYNC_CONF ".before-cman_tool"

@@ -6,7 +6,7 @@
 #define QD_CMAN_TOOL_CONF_H
 
 #include "cman_tool.h"
-#include "params/corosync_conf.h"
+#include "core/params/corosync_conf.h"
 
 /** Size of a buffer for an error message, in bytes. */
 #define CMAN_TOOL_ERROR_LEN 1024u

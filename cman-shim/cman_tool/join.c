@@ -7,7 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 /*
  * corosync needs about a second after its start before it responds, and longer on a busy machine.

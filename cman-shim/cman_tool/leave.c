@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 /*
  * Wait until the corosync process (a pidfd) has exited. It is not enough that corosync has

@@ -14,8 +14,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "system/file.h"
-#include "system/pidfd.h"
+#include "io/system/file.h"
+#include "io/system/pidfd.h"
 
 #define SEARCH_ALSO ":/usr/local/sbin:/usr/sbin:/sbin:/usr/local/bin:/usr/bin:/bin"
 

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "config/config.h"
-#include "status/client.h"
-#include "status/server.h"
+#include "io/config/config.h"
+#include "daemon/status/client.h"
+#include "daemon/status/server.h"
 
 /* ---- The check ---- */
 

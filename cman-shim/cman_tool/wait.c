@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 #define POLL_INTERVAL_MS 250
 

@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "private.h"
-#include "system/clock.h"
-#include "system/thread.h"
+#include "io/system/clock.h"
+#include "io/system/thread.h"
 
 /*
  * The thread's stack must hold a corosync message of 1 MiB. It should not be much larger, because

@@ -9,9 +9,9 @@
 #include <poll.h>
 #include <string.h>
 
-#include "corosync/ipc_auth.h"
+#include "io/corosync/ipc_auth.h"
 #include "private.h"
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 #define REFUSED_TRIES	 5u
 #define REFUSED_PAUSE_MS 20

@@ -8,7 +8,7 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
-#include "corosync/number.h"
+#include "io/corosync/number.h"
 #include "private.h"
 
 struct cman_stack *stack_new(void)

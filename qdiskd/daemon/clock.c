@@ -2,7 +2,7 @@
 /* The daemon's clock. It is alone in this file, so that tests can replace it at link time. */
 #include "clock.h"
 
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 uint64_t daemon_now_ms(void)
 {

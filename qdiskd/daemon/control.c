@@ -20,7 +20,7 @@
 #include "reload.h"
 #include "reply.h"
 #include "status_snapshot.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* A parsed request, and the buffer for its reply. */
 struct request {

@@ -10,8 +10,8 @@
 #include "disk_reopen.h"
 #include "eventlog.h"
 #include "process.h"
-#include "system/file.h"
-#include "system/log.h"
+#include "io/system/file.h"
+#include "io/system/log.h"
 
 /* Consecutive successes that end a series of errors. Intermittent errors are thus logged once. */
 #define HEALTHY_AFTER 64u

@@ -2,7 +2,7 @@
 /*
  * Guard the migration of all nodes to another quorum disk. No node may start on the new disk before
  * the migration, or on the old disk after it. The new disk provides no vote until all nodes have
- * written heartbeats to it; see guard/peers.c.
+ * written heartbeats to it; see core/guard/peers.c.
  */
 #include "disk_migration.h"
 
@@ -12,7 +12,7 @@
 
 #include "context.h"
 #include "daemon.h"
-#include "disk/node_slots.h"
+#include "io/disk/node_slots.h"
 #include "exit_status.h"
 #include "startup.h"
 #include "startup_disk.h"

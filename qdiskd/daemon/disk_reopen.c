@@ -4,7 +4,7 @@
  * back under another name, or if multipathd builds a map on top of the open path.
  *
  * Opening a dead device can block, so a helper process searches and opens; see
- * disk/reopen_helper.h. This file queries the helper and switches devices between two cycles:
+ * io/disk/reopen_helper.h. This file queries the helper and switches devices between two cycles:
  *
  *  1. Every 15 seconds, the daemon asks the helper to search. While writes succeed, only a
  *     multipath map is of interest. Otherwise, any device with the same disk will do.
@@ -27,7 +27,7 @@
 #include "daemon.h"
 #include "exit_status.h"
 #include "runtime.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 #define LOST_MS	     3000u
 #define ASK_EVERY_MS 15000u

@@ -3,7 +3,7 @@
 #ifndef QD_DAEMON_DISK_REOPEN_H
 #define QD_DAEMON_DISK_REOPEN_H
 
-#include "disk/reopen_helper.h"
+#include "io/disk/reopen_helper.h"
 
 struct daemon;
 

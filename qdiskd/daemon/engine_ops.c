@@ -35,9 +35,9 @@
 #include "self_fence.h"
 #include "status_snapshot.h"
 #include "status_thread.h"
-#include "system/file.h"
-#include "system/log.h"
-#include "system/privileges.h"
+#include "io/system/file.h"
+#include "io/system/log.h"
+#include "io/system/privileges.h"
 #include "unfence.h"
 #include "watchdog.h"
 

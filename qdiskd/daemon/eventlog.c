@@ -14,8 +14,8 @@
 #include <syslog.h>
 
 #include "clock.h"
-#include "disk/discover.h"
-#include "system/log.h"
+#include "io/disk/discover.h"
+#include "io/system/log.h"
 
 #define RETRY_MS 2000u /* delay before a failed write is retried */
 

@@ -3,7 +3,7 @@
 #ifndef QD_DAEMON_EVENTLOG_H
 #define QD_DAEMON_EVENTLOG_H
 
-#include "disk/aio.h"
+#include "io/disk/aio.h"
 #include "qd_engine.h"
 #include "qd_eventlog.h"
 #include "quorum_disk.h"

@@ -18,8 +18,8 @@
 #include "context.h"
 #include "daemon.h"
 #include "eventlog.h"
-#include "system/libexec.h"
-#include "system/log.h"
+#include "io/system/libexec.h"
+#include "io/system/log.h"
 
 #define HOOKS_DEADLINE_MS 60000u
 #define NO_HOOKS	  3	 /* exit status of qdisk-run-hooks if there are no hooks */

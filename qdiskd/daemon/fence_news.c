@@ -8,9 +8,9 @@
 
 #include "clock.h"
 #include "daemon.h"
-#include "pacemaker/listener.h"
+#include "io/pacemaker/listener.h"
 #include "pacemaker_watch.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* The pause after a listener that has ended without a report. */
 #define RETRY_MS 10000u

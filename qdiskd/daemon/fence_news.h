@@ -4,7 +4,7 @@
 #ifndef QD_DAEMON_FENCE_NEWS_H
 #define QD_DAEMON_FENCE_NEWS_H
 
-#include "fence/fence.h"
+#include "io/fence/fence.h"
 
 struct daemon;
 

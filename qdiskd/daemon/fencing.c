@@ -15,7 +15,7 @@
 #include "log_backoff.h"
 #include "monitor_fence.h"
 #include "status_snapshot.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* ---- Fenced nodes that may have returned ---- */
 

@@ -6,7 +6,7 @@
 #ifndef QD_DAEMON_FENCING_H
 #define QD_DAEMON_FENCING_H
 
-#include "fence/fence.h"
+#include "io/fence/fence.h"
 #include "log_backoff.h"
 #include "qd_protocol.h"
 

@@ -10,7 +10,7 @@
 #include "clock.h"
 #include "daemon.h"
 #include "events.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* The text that precedes the heuristic's command in the message of an event. */
 #define BEFORE_COMMAND "Heuristic: '"

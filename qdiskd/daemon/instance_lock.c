@@ -22,8 +22,8 @@
 
 #include "exit_status.h"
 #include "process.h"
-#include "system/file.h"
-#include "system/log.h"
+#include "io/system/file.h"
+#include "io/system/log.h"
 
 #define PROCESS_EXITING 0x4u /* PF_EXITING in the flags of /proc/PID/stat */
 

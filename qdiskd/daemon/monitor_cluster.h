@@ -3,8 +3,8 @@
 #ifndef QD_DAEMON_MONITOR_CLUSTER_H
 #define QD_DAEMON_MONITOR_CLUSTER_H
 
-#include "corosync/cs.h"
-#include "status/problem.h"
+#include "io/corosync/cs.h"
+#include "daemon/status/problem.h"
 
 struct daemon;
 

@@ -17,7 +17,7 @@
 #include "context.h"
 #include "daemon.h"
 #include "log_backoff.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* Delays, as divisors of the test period, which is one hour. */
 #define FIRST	60u  /* from the start to the first test */

@@ -3,8 +3,8 @@
 #ifndef QD_DAEMON_MONITOR_FENCE_H
 #define QD_DAEMON_MONITOR_FENCE_H
 
-#include "fence/task.h"
-#include "status/server.h"
+#include "io/fence/task.h"
+#include "daemon/status/server.h"
 
 struct daemon;
 

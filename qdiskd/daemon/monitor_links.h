@@ -3,7 +3,7 @@
 #ifndef QD_DAEMON_MONITOR_LINKS_H
 #define QD_DAEMON_MONITOR_LINKS_H
 
-#include "fence/task.h"
+#include "io/fence/task.h"
 
 struct daemon;
 

@@ -31,8 +31,8 @@
 #include "exit_status.h"
 #include "options.h"
 #include "process.h"
-#include "system/log.h"
-#include "system/libexec.h"
+#include "io/system/log.h"
+#include "io/system/libexec.h"
 
 #define DEADLINE_MS	  20000u
 #define FIRST_AFTER_MS	  60000u

@@ -3,7 +3,7 @@
 #ifndef QD_DAEMON_MONITOR_STARTUP_H
 #define QD_DAEMON_MONITOR_STARTUP_H
 
-#include "system/runner.h"
+#include "io/system/runner.h"
 
 struct daemon;
 

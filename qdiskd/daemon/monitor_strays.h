@@ -4,7 +4,7 @@
 #define QD_DAEMON_MONITOR_STRAYS_H
 
 #include "qd_engine.h"
-#include "status/server.h"
+#include "daemon/status/server.h"
 
 /** What has been seen in the slots of those nodes. All zero is the initial state. */
 struct stray_monitor {

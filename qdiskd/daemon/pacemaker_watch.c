@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Follow the settings and the state of the local Pacemaker, without ever waiting for it.
  *
- * The helper program takes a survey (pacemaker/survey.h) as soon as Pacemaker has rewritten its CIB
+ * The helper program takes a survey (io/pacemaker/survey.h) as soon as Pacemaker has rewritten its CIB
  * file, which it does at its start and at every change of the configuration, and whenever
  * corosync's membership has changed. That survey comes before Pacemaker has reacted to the change,
  * so further ones follow until it has. The state of nodes and resources is not in the CIB file, so
@@ -20,9 +20,9 @@
 #include "clock.h"
 #include "daemon.h"
 #include "monitor_fence.h"
-#include "system/file.h"
-#include "system/host.h"
-#include "system/log.h"
+#include "io/system/file.h"
+#include "io/system/host.h"
+#include "io/system/log.h"
 
 #define IDLE_PERIOD_MS 30000u
 

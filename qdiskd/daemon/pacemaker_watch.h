@@ -3,9 +3,9 @@
 #ifndef QD_DAEMON_PACEMAKER_WATCH_H
 #define QD_DAEMON_PACEMAKER_WATCH_H
 
-#include "fence/task.h"
-#include "pacemaker/survey.h"
-#include "status/server.h"
+#include "io/fence/task.h"
+#include "io/pacemaker/survey.h"
+#include "daemon/status/server.h"
 
 struct daemon;
 

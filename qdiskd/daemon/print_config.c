@@ -4,11 +4,11 @@
 
 #include <stdio.h>
 
-#include "check/config_check.h"
-#include "config/hosts.h"
+#include "core/check/config_check.h"
+#include "io/config/hosts.h"
 #include "daemon.h"
 #include "exit_status.h"
-#include "params/corosync_conf.h"
+#include "core/params/corosync_conf.h"
 
 static void complain(const char *text)
 {

@@ -13,7 +13,7 @@
 #include "daemon.h"
 #include "events.h"
 #include "monitor_fence.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* While Pacemaker has a separated node to fence, the master reads its fencing history this often. */
 #define HISTORY_PERIOD_MS 1000u
@@ -218,7 +218,7 @@ static void history_poll(struct daemon *d, qd_mask nodes)
 	helper_start(d, &h->helper, FENCE_TASK_PROBE_HISTORY, h->node);
 }
 
-/* Tell the protocol how far Pacemaker is in fencing the separated nodes; see protocol/turn.c. */
+/* Tell the protocol how far Pacemaker is in fencing the separated nodes; see core/protocol/turn.c. */
 static void progress_update(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
- * protocol/partition.c, and the probes themselves are in fence/probe.c. The probe of a
- * fence device also serves the race in protocol/outage_fence.c. Nothing here blocks. */
+ * core/protocol/partition.c, and the probes themselves are in io/fence/probe.c. The probe of a
+ * fence device also serves the race in core/protocol/outage_fence.c. Nothing here blocks. */
 #ifndef QD_DAEMON_PROBE_H
 #define QD_DAEMON_PROBE_H
 
-#include "fence/task.h"
+#include "io/fence/task.h"
 #include "qd_protocol.h"
 
 /** The probes for the ranking log in to a fence device at most this often within this period, so that

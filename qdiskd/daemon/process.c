@@ -21,8 +21,8 @@
 #include <unistd.h>
 
 #include "exit_status.h"
-#include "system/file.h"
-#include "system/log.h"
+#include "io/system/file.h"
+#include "io/system/log.h"
 
 #define DELETED " (deleted)"
 

@@ -3,9 +3,9 @@
 #ifndef QD_DAEMON_QUORUM_DISK_H
 #define QD_DAEMON_QUORUM_DISK_H
 
-#include "disk/device.h"
-#include "disk/discover.h"
-#include "disk/identity.h"
+#include "io/disk/device.h"
+#include "io/disk/discover.h"
+#include "io/disk/identity.h"
 #include "qd_format.h"
 
 /** The quorum disk, as it was opened at startup or reopened later by disk_reopen.c. */

@@ -3,7 +3,7 @@
 #ifndef QD_DAEMON_RELOAD_H
 #define QD_DAEMON_RELOAD_H
 
-#include "config/config.h"
+#include "io/config/config.h"
 #include "qd_params.h"
 
 struct daemon;

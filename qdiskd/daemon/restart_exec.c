@@ -26,7 +26,7 @@
 #include "log_backoff.h"
 #include "process.h"
 #include "startup_log.h"
-#include "system/file.h"
+#include "io/system/file.h"
 
 /* Its format must stay compatible between versions. */
 #define VARIABLE    "QDISKD_RESTARTED"

@@ -5,7 +5,7 @@
  *
  * First, a dry run of the installed program (qdiskd -n) finds and reserves the new disk, which the
  * main loop cannot do without blocking. The daemon then runs as before until all nodes have
- * requested the same restart and their own votes are a quorum; see protocol/coordinated_restart.c.
+ * requested the same restart and their own votes are a quorum; see core/protocol/coordinated_restart.c.
  * Finally it stops cleanly and starts with the new configuration. See qdisk-admin(7), "Coordinated
  * restart".
  *
@@ -23,11 +23,11 @@
 #include "daemon.h"
 #include "disk_migration.h"
 #include "exit_status.h"
-#include "format/bytes.h"
+#include "core/format/bytes.h"
 #include "monitor_startup.h"
 #include "process.h"
 #include "restart_exec.h"
-#include "system/log.h"
+#include "io/system/log.h"
 #include "watchdog.h"
 
 #define LOG_EVERY_MS 60000u

@@ -6,7 +6,7 @@
 #ifndef QD_DAEMON_RESTART_PENDING_H
 #define QD_DAEMON_RESTART_PENDING_H
 
-#include "config/config.h"
+#include "io/config/config.h"
 #include "monitor_startup.h"
 #include "qd_protocol.h"
 

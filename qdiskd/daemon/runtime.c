@@ -12,7 +12,7 @@
 
 #include "clock.h"
 #include "daemon.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 int daemon_ticks_begin(struct daemon *d, uint64_t after_ms)
 {

@@ -36,7 +36,7 @@
 #include "events.h"
 #include "exit_status.h"
 #include "reboot_policy.h"
-#include "system/log.h"
+#include "io/system/log.h"
 #include "watchdog.h"
 
 #define FINAL_WRITE_MS	 100u

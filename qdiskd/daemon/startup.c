@@ -16,7 +16,7 @@
 
 #include "context.h"
 #include "daemon.h"
-#include "disk/kind.h"
+#include "io/disk/kind.h"
 #include "exit_status.h"
 #include "startup_log.h"
 

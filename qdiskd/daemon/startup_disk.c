@@ -15,16 +15,16 @@
 
 #include "context.h"
 #include "daemon.h"
-#include "disk/node_slots.h"
+#include "io/disk/node_slots.h"
 #include "exit_status.h"
 #include "startup.h"
-#include "system/child.h"
-#include "system/clock.h"
+#include "io/system/child.h"
+#include "io/system/clock.h"
 
 /*
  * Write the label and return 0 or a positive errno, which becomes the child's exit code. If the
  * write hangs, only the child is stuck in the kernel. This is the only write that does not pass
- * through disk/aio.c, so it verifies the label itself.
+ * through io/disk/aio.c, so it verifies the label itself.
  */
 static int label_write_in_child(const struct daemon *d)
 {

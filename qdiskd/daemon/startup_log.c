@@ -8,7 +8,7 @@
 
 #include "daemon.h"
 #include "runtime.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 /* After a restart in the background, stderr is /dev/null, so use the log. */
 void startup_emit(struct daemon *d, const char *text)

@@ -9,8 +9,8 @@
 #include <pthread.h>
 #include <semaphore.h>
 
-#include "status/server.h"
-#include "system/loop.h"
+#include "daemon/status/server.h"
+#include "io/system/loop.h"
 
 /** The snapshot that the main loop has last published to one server thread. */
 struct published {

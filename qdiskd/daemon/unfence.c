@@ -22,7 +22,7 @@
 #include "context.h"
 #include "daemon.h"
 #include "log_backoff.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 #define RETRY_FIRST_MS 1000u
 #define RETRY_MAX_MS   30000u

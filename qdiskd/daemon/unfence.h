@@ -3,9 +3,9 @@
 #ifndef QD_DAEMON_UNFENCE_H
 #define QD_DAEMON_UNFENCE_H
 
-#include "fence/task.h"
+#include "io/fence/task.h"
 #include "log_backoff.h"
-#include "status/server.h"
+#include "daemon/status/server.h"
 
 struct daemon;
 

@@ -15,7 +15,7 @@
 #include "exit_status.h"
 #include "reboot_policy.h"
 #include "startup_log.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 bool daemon_watchdog_usable(const struct qd_config *c, const struct qd_params *p, char *error,
 			    size_t size)

@@ -5,8 +5,8 @@
 
 #include "process.h"
 #include "qd_params.h"
-#include "system/loop.h"
-#include "system/watchdog.h"
+#include "io/system/loop.h"
+#include "io/system/watchdog.h"
 
 struct daemon;
 

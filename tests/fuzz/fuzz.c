@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "format/bytes.h"
+#include "core/format/bytes.h"
 
 void fuzz_fail(const char *file, int line, const char *what)
 {

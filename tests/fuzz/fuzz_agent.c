@@ -10,8 +10,8 @@
 #include <string.h>
 
 /* runner.c is included to reach its static function tail_append(). */
-#include "fence/session.h"
-#include "system/runner.c"
+#include "io/fence/session.h"
+#include "io/system/runner.c"
 
 enum { ARGS_MAX = 300, TOTAL_MAX = 4096 };
 

@@ -22,13 +22,13 @@ int fence_qdisk_main(int argc, char **argv);
 #define clock_gettime	     fake_clock
 #define poll(fds, count, ms) ((void)(ms), 0) /* used only to sleep */
 #define main		     fence_qdisk_main
-#include "agents/fence_qdisk.c"
+#include "tools/agents/fence_qdisk.c"
 #undef main
 #undef clock_gettime
 #undef poll
-#include "fence/session.h"
-#include "tool/options.h"
-#include "client/exit_status.h"
+#include "io/fence/session.h"
+#include "tools/tool/options.h"
+#include "tools/client/exit_status.h"
 
 static struct fuzz replies;
 static time_t now_s;

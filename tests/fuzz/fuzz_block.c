@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "format/bytes.h"
+#include "core/format/bytes.h"
 
 #define US_MAX 1000000u
 

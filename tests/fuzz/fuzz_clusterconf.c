@@ -11,9 +11,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "config/clusterconf.h"
-#include "params/corosync_conf.h"
-#include "config/config.h"
+#include "io/config/clusterconf.h"
+#include "core/params/corosync_conf.h"
+#include "io/config/config.h"
 #include "fuzz_params.h"
 
 static struct qd_config config;

@@ -12,12 +12,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "system/clock.h"
+#include "io/system/clock.h"
 
 /* cpg.c is included to reach its static callback and to replace its clock. */
 static uint64_t fake_ms;
 #define clock_now_ms() fake_ms
-#include "corosync/cpg.c"
+#include "io/corosync/cpg.c"
 
 enum { NODES = 2, WORLDS = 2, STEPS_MAX = 500, MESSAGES_MAX = 16, MESSAGE_MAX = 800 };
 

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 /* The file is included to reach its static function candidates_read(). */
-#include "disk/discover.c"
+#include "io/disk/discover.c"
 
 static struct discover_roots roots = { .dev = "/dev", .sys = "sys" };
 static char partitions_path[32];

@@ -11,9 +11,9 @@
 #include <string.h>
 #include <zlib.h>
 
-#include "tool/cmd_why.h"
-#include "incident/report.h"
-#include "client/exit_status.h"
+#include "tools/tool/cmd_why.h"
+#include "tools/incident/report.h"
+#include "tools/client/exit_status.h"
 
 #define NODES 2u
 

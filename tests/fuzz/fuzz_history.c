@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "incident/history.h"
-#include "client/exit_status.h"
+#include "tools/incident/history.h"
+#include "tools/client/exit_status.h"
 #include "qd_history.h"
 
 #define RECORD 64u

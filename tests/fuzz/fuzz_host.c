@@ -17,10 +17,10 @@ static int host_open(const char *path);
 /* These files are included so that every file that they open is served from the input. */
 #define open(path, ...)	  host_open(path)
 #define fopen(path, mode) fdopen(host_open(path), "r")
-#include "system/file.c"
+#include "io/system/file.c"
 #include "../../mkqdisk/mk_in_use.c"
-#include "tool/check_host.c"
-#include "system/watchdog.c"
+#include "tools/tool/check_host.c"
+#include "io/system/watchdog.c"
 #undef open
 #undef fopen
 

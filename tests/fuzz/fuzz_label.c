@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "format/bytes.h"
+#include "core/format/bytes.h"
 
 static void check_same_bytes(const uint8_t *found, const uint8_t *written, bool ext)
 {

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "corosync/liveness_msg.h"
+#include "io/corosync/liveness_msg.h"
 
 enum { NODES = 3, INTRUDER = 4, STEPS_MAX = 500 };
 

@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "config/agent_metadata.h"
+#include "io/config/agent_metadata.h"
 
 enum { ARGS_MAX = 2048, ARG_MAX = 200 };
 

@@ -5,7 +5,7 @@
  */
 #include "fuzz.h"
 
-#include "pacemaker/output.h"
+#include "io/pacemaker/output.h"
 
 static void cib_check(const struct cib *cib)
 {

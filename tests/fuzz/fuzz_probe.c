@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* The file is included to reach the static functions that process the reply. */
-#include "disk/discover.c"
+#include "io/disk/discover.c"
 
 enum { PATCHES_MAX = 16 };
 

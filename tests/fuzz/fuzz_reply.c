@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tool/cmd_metrics.h"
-#include "agents/check_qdisk_output.h"
-#include "tool/cmd_status.h"
+#include "tools/tool/cmd_metrics.h"
+#include "tools/agents/check_qdisk_output.h"
+#include "tools/tool/cmd_status.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "corosync/internal.h"
+#include "io/corosync/internal.h"
 
 #define KEYS_MAX 96
 

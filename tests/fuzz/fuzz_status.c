@@ -13,8 +13,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "status/server.h"
-#include "tool/cmd_status.h"
+#include "daemon/status/server.h"
+#include "tools/tool/cmd_status.h"
 
 static struct status_snapshot snapshot;
 static struct status *server;

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "libcman/text.h"
-#include "corosync/state.h"
-#include "disk/discover.h"
+#include "io/corosync/state.h"
+#include "io/disk/discover.h"
 
 static void check_keys(const char *text)
 {

@@ -12,7 +12,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "config/config.h"
+#include "io/config/config.h"
 #include "fuzz_params.h"
 
 #define PATCHES_MAX 64

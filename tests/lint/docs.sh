@@ -50,9 +50,9 @@ options_code() {
 		sed -n 's/.*strcmp(name, "\([a-z-]*\)").*/--\1/p' mkqdisk/mkqdisk.c
 		;;
 	qdisk-tool)
-		grep -o 'getopt_long(argc, argv, "[^"]*"' qdiskd/tool/options.c | cut -d '"' -f 2 | from_getopt
+		grep -o 'getopt_long(argc, argv, "[^"]*"' qdiskd/tools/tool/options.c | cut -d '"' -f 2 | from_getopt
 		sed -n 's/.*{ "\([a-z]*\)", no_argument, .*/--\1/p
-			s/.*{ "\([a-z]*\)", required_argument, .*/--\1+/p' qdiskd/tool/options.c
+			s/.*{ "\([a-z]*\)", required_argument, .*/--\1+/p' qdiskd/tools/tool/options.c
 		;;
 	cman_tool)
 		sed -n 's/^#define OPTIONS "\(.*\)"/\1/p' cman-shim/cman_tool/options.c | from_getopt
@@ -70,7 +70,7 @@ options_help() { "$build/$1" -h 2>/dev/null || "heuristics/$1" -h; }
 # qdisk-tool lists its options in the help of each command. Its scripts parse their own options.
 commands_help() {
 	[ "$1" != qdisk-tool ] ||
-		sed -n 's/^\t{ "\([a-z-]*\)", ".*/\1/p' qdiskd/tool/main.c | xargs -I {} "$build/$1" {} -h
+		sed -n 's/^\t{ "\([a-z-]*\)", ".*/\1/p' qdiskd/tools/tool/main.c | xargs -I {} "$build/$1" {} -h
 }
 options_in_help() {
 	{ options_help "$1"; commands_help "$1"; } | awk -F '   *' '/^ +-/ { for (i = 2; i <= NF; i++) if ($i ~ /^-/) print $i }' |
@@ -141,7 +141,7 @@ same cman_tool_options_in_its_help_are_those_of_the_man_page help "$dir/help" ma
 
 # ---- cluster.conf attributes in the reader's table and in qdisk(5) ----
 
-attributes_code() { sed -n "s/^\t[A-Z]*[({] *\"$1\", \"\([a-z_]*\)\".*/\1/p" qdiskd/config/attributes.c; }
+attributes_code() { sed -n "s/^\t[A-Z]*[({] *\"$1\", \"\([a-z_]*\)\".*/\1/p" qdiskd/io/config/attributes.c; }
 # attributes_man SECTION: print the items of the outermost lists in that section of qdisk(5).
 attributes_man() {
 	awk -v section="$1" '
@@ -170,7 +170,7 @@ sed -n 's/^\tEXIT_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/daemon/exit_status.h >"$di
 sed -n 's/.*exit_with(s, out, \([0-9]*\)).*/\1/p' qdiskd/daemon/*.c >>"$dir/code"
 codes_man qdiskd.8 >"$dir/man"
 same qdiskd_exit_codes_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"
-sed -n 's/^\tTOOL_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/client/exit_status.h >"$dir/code"
+sed -n 's/^\tTOOL_[A-Z]* = \([0-9]*\),.*/\1/p' qdiskd/tools/client/exit_status.h >"$dir/code"
 codes_man qdisk-tool.8 >"$dir/man"
 same qdisk_tool_exit_codes_in_the_man_page_are_those_of_the_code man "$dir/man" code "$dir/code"
 
@@ -183,7 +183,7 @@ same environment_in_the_man_pages_is_what_the_code_reads man "$dir/man" code "$d
 # split at numbers, node names, uppercase placeholders and punctuation, and each part of five or more
 # characters is looked up.
 sed -n 's/^\.It Li "\(.*\)"$/\1/p' man/qdisk-troubleshooting.7 >"$dir/messages"
-cat include/qd_logmsg_list.h qdiskd/*/*.c | tr -d '\n' | sed 's/"\s*"//g' >"$dir/texts" # join string literals that span lines
+cat include/qd_logmsg_list.h qdiskd/*/*.c qdiskd/*/*/*.c | tr -d '\n' | sed 's/"\s*"//g' >"$dir/texts" # join string literals that span lines
 while read -r message; do
 	echo "$message" | sed -E 's/^vote [a-z]+//; s/[A-Za-z]*[0-9]+|[A-Z_]{2,}|[:,(]/\n/g' | sed 's/^ *//; s/ *$//' |
 		grep -E '.{5}' | while read -r words; do
@@ -194,7 +194,7 @@ check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/messages"
 
 # ---- The table of problems ----
 
-sed -n '/^const struct problem_type problem_types/,/^};/p' qdiskd/status/health.c | tr -d '\n' |
+sed -n '/^const struct problem_type problem_types/,/^};/p' qdiskd/daemon/status/health.c | tr -d '\n' |
 	grep -oE '\{ "[^}]*' >"$dir/rows"
 cut -d '"' -f 2 "$dir/rows" >"$dir/problems"
 sed -n '/^\.Ss Problems/,/^\.El/p' man/qdisk-tool.8 >"$dir/entries"
@@ -211,11 +211,11 @@ awk '$1 == ".It" { count = split(substr($0, 8), names, " , ") }
 same logged_problems_in_the_man_page_are_those_of_the_table man "$dir/man" table "$dir/code"
 
 grep 'find = NULL' "$dir/rows" | cut -d '"' -f 2 >"$dir/table"
-tr -d '\n\t' <qdiskd/client/status_reply.c | grep -oP 'problem_add\(r, *"\K[^"]*' >"$dir/code"
+tr -d '\n\t' <qdiskd/tools/client/status_reply.c | grep -oP 'problem_add\(r, *"\K[^"]*' >"$dir/code"
 same problems_without_a_finder_are_those_of_the_tools table "$dir/table" status_reply.c "$dir/code"
 {
 	grep -ohP 'problem(=|!=|=~|!~)\\?"\K[^"\\]*' qdiskd/packages/metrics/* | tr '|' '\n'
-	grep -ohP 'reply_string\(p, "name"\), "\K[^"]*' qdiskd/agents/*.c qdiskd/tool/*.c
+	grep -ohP 'reply_string\(p, "name"\), "\K[^"]*' qdiskd/tools/agents/*.c qdiskd/tools/tool/*.c
 } >"$dir/used"
 check alerts_and_tools_name_problems test -s "$dir/used"
 grep -vxFf "$dir/problems" "$dir/used" | none problems_that_alerts_and_tools_name_are_in_the_table
@@ -388,7 +388,7 @@ reports+='|fence_op_end|eviction_record_notice'
 reports+='|(->|\.)(fabric_)?fenced(_incarnation)? = (?!(.* = )?(false|0);)'
 grep -rlP --include='*.c' --exclude-dir=guard "$reports" qdiskd cman-shim mkqdisk >"$dir/reporting"
 # These files only record or display a result, and no decision depends on them.
-printf 'qdiskd/%s\n' protocol/{own_slot,logmsg}.c incident/timeline.c status/json.c >"$dir/exempt"
+printf 'qdiskd/%s\n' core/protocol/{own_slot,logmsg}.c tools/incident/timeline.c daemon/status/json.c >"$dir/exempt"
 cat "$dir/listed" "$dir/exempt" | grep -vxFf - "$dir/reporting" |
 	sed 's/$/ may report a node as fenced, but qdisk-safety(7) does not list it/' |
 	none code_that_reports_fencing_is_listed
@@ -463,7 +463,7 @@ grep -rohwFf "$dir/table" --include='*.sh' --include='*.c' tests | sort -u | com
 
 # ---- The systemd unit ----
 
-unit=qdiskd/qdiskd.service
+unit=qdiskd/packages/systemd/qdiskd.service
 unit_value() { sed -n "s/^$1=//p" $unit; }
 
 codes_man qdiskd.8 >"$dir/man"
@@ -480,7 +480,7 @@ if command -v systemd-analyze >/dev/null; then
 	# The exposure score, out of 100, is 87 without the unit's restrictions and 80 with them.
 	exposure=$(timeout 30 systemd-analyze security --offline=true --threshold=80 --no-pager $unit 2>&1) && exposure=
 	printf '%s' "$exposure" | none unit_exposure_is_bounded
-	for f in qdiskd/qdisk-*.service qdiskd/packages/{metrics,pcs}/*.service; do
+	for f in qdiskd/packages/systemd/qdisk-*.service qdiskd/packages/{metrics,pcs}/*.service; do
 		cp "$f" "$dir/unit/auxiliary.service"
 		timeout 30 systemd-analyze security --offline=true --threshold=30 "$dir/unit/auxiliary.service" \
 			>"$dir/exposure" 2>&1 || echo "$f: $(tail -n 1 "$dir/exposure")"
@@ -491,11 +491,11 @@ else
 	skip auxiliary_units_are_confined "systemd-analyze is not installed"
 fi
 # A service that a target wants would start corosync at boot, even after "pcs cluster disable".
-grep -E '^(Wanted|Required)By=.*\.target' qdiskd/*.service qdiskd/packages/pcs/* | none no_unit_starts_corosync_at_boot
+grep -E '^(Wanted|Required)By=.*\.target' qdiskd/packages/systemd/*.service qdiskd/packages/pcs/* | none no_unit_starts_corosync_at_boot
 
 # ---- Capabilities ----
 
-grep -ohE '\bBIT\(CAP_[A-Z_]+' qdiskd/system/privileges.c | cut -d '(' -f 2 | sort -u > "$dir/kept"
+grep -ohE '\bBIT\(CAP_[A-Z_]+' qdiskd/io/system/privileges.c | cut -d '(' -f 2 | sort -u > "$dir/kept"
 sed -n '/^\.Sh PRIVILEGES/,/^\.Sh ENV/p' man/qdiskd.8 | grep -oE 'CAP_[A-Z_]+' | sort -u > "$dir/told"
 same capabilities_are_in_the_man_page privileges.c "$dir/kept" "qdiskd(8)" "$dir/told"
 

@@ -8,7 +8,7 @@
 #
 # Within qdiskd/daemon, no modules may depend on each other in a cycle, whether by includes, by
 # symbols or by using each other's state. See qdiskd/README, "The modules of the daemon". The files
-# of qdiskd/protocol must not call each other in a cycle either, and both qdiskd/README and its
+# of qdiskd/core/protocol must not call each other in a cycle either, and both qdiskd/README and its
 # internal.h must list them from the lowest layer to the highest.
 #
 # Environment: BUILD  the build directory (default build/); must be a release build
@@ -27,31 +27,31 @@ trap 'rm -rf "$toy"' EXIT
 #   stateless  no writable static variables; all state is in objects that the caller passes in
 #   program    no restrictions
 list='
-include               pure
-qdiskd/format         pure       zlib.h
-qdiskd/guard          pure
-qdiskd/protocol       pure
-qdiskd/params         pure
-qdiskd/check          pure
-qdiskd/engine         pure
-qdiskd/system         program    qb
-qdiskd/disk           stateless  libaio.h blkid
-qdiskd/config         program    libxml
-qdiskd/corosync       stateless  corosync
-qdiskd/pacemaker      stateless  crm
-qdiskd/fence          stateless
-qdiskd/status         stateless
-qdiskd/daemon         program
-qdiskd/client         program    json-c
-qdiskd/incident       program
-qdiskd/agents         program
-qdiskd/tool           program
-qdiskd/setup          program    corosync libxml
-mkqdisk               program
-cman-shim/libcman     program    corosync
-cman-shim/cman_tool   program
-cman-shim/ccs         program
-cman-shim             program
+include                 pure
+qdiskd/core/format      pure       zlib.h
+qdiskd/core/guard       pure
+qdiskd/core/protocol    pure
+qdiskd/core/params      pure
+qdiskd/core/check       pure
+qdiskd/core/engine      pure
+qdiskd/io/system        program    qb
+qdiskd/io/disk          stateless  libaio.h blkid
+qdiskd/io/config        program    libxml
+qdiskd/io/corosync      stateless  corosync
+qdiskd/io/pacemaker     stateless  crm
+qdiskd/io/fence         stateless
+qdiskd/daemon/status    stateless
+qdiskd/daemon           program
+qdiskd/tools/client     program    json-c
+qdiskd/tools/incident   program
+qdiskd/tools/agents     program
+qdiskd/tools/tool       program
+qdiskd/tools/change     program    corosync libxml
+mkqdisk                 program
+cman-shim/libcman       program    corosync
+cman-shim/cman_tool     program
+cman-shim/ccs           program
+cman-shim               program
 '
 
 # The headers and library functions that pure directories may use.
@@ -108,7 +108,7 @@ wrong_libraries() {
 		kind[folder] == "pure" && !index(pure, " " $2 " ") { print $1 " includes <" $2 ">, and " folder " is pure" }'
 }
 
-# Print each line outside qdiskd/pacemaker that runs one of Pacemaker's tools. A message may still
+# Print each line outside qdiskd/io/pacemaker that runs one of Pacemaker's tools. A message may still
 # name one, inside a sentence. The resource agent in heuristics/ is run by Pacemaker itself.
 pacemaker_calls() {
 	local tools='(stonith_admin|cibadmin|crm_(attribute|diff|mon|node|resource|verify))'
@@ -161,9 +161,9 @@ protocol_files() { sed -n '/^2\.3 /,/^3\. /s/^    \([a-z_]*\)  .*/\1/p' qdiskd/R
 # wrong_protocol_order OBJECTS: print what contradicts the list of files in qdiskd/README.
 wrong_protocol_order() {
 	local sections
-	sections=$(sed -n 's|^/\* ---- qdiskd/protocol/\(.*\)\.c .*|\1|p' qdiskd/protocol/internal.h)
-	protocol_files | sort | comm -3 - <(basename -s .c qdiskd/protocol/*.c | sort) |
-		sed 's/$/ is in only one of qdiskd\/README and qdiskd\/protocol/'
+	sections=$(sed -n 's|^/\* ---- qdiskd/core/protocol/\(.*\)\.c .*|\1|p' qdiskd/core/protocol/internal.h)
+	protocol_files | sort | comm -3 - <(basename -s .c qdiskd/core/protocol/*.c | sort) |
+		sed 's/$/ is in only one of qdiskd\/README and qdiskd\/core\/protocol/'
 	[ "$(protocol_files | grep -xF "$sections")" = "$sections" ] || echo "internal.h has another order than qdiskd/README"
 	# shellcheck disable=SC2046 # a list of files
 	protocol_files | sed "s|.*|$1/&.o|" | dependencies | upward_calls $(protocol_files | sed 's/$/.o/')
@@ -177,7 +177,7 @@ wrong_protocol_order() {
 # daemon_includes: a source file's include of daemon.h is left out. That header includes the state
 # of all modules, and daemon_state_uses finds the parts that the file really uses.
 daemon_includes() {
-	includes_of | awk '$2 == "qdiskd/daemon" && $3 ~ /^qdiskd\/daemon\// &&
+	includes_of | awk '$2 == "qdiskd/daemon" && $3 ~ /^qdiskd\/daemon\/[^\/]*$/ &&
 		!($1 ~ /\.c$/ && $3 == "qdiskd/daemon/daemon.h") { print $1, $3 }'
 }
 
@@ -244,7 +244,7 @@ wrong_libraries | nothing libraries_are_included_only_where_allowed
 if objects_of pure | xargs nm 2>/dev/null | grep -qE ' U __(asan|ubsan|msan)_'; then
 	skip pure_directories_call_only_pure_functions "the objects are instrumented"
 else
-	check pure_folders_are_built test -e "$objects/qdiskd/protocol/vote.o"
+	check pure_folders_are_built test -e "$objects/qdiskd/core/protocol/vote.o"
 	objects_of pure | calls | nothing pure_directories_call_only_pure_functions
 	# The listener is a program, and Pacemaker's library passes none of its data to its callbacks.
 	objects_of pure stateless | grep -v /pacemaker/listener.o | variables |
@@ -255,9 +255,9 @@ pacemaker_calls | nothing only_one_directory_runs_pacemakers_tools
 
 # A header in include/ can hide a call to a higher layer from the check of the includes.
 # shellcheck disable=SC2046 # a list of directories
-objects_of pure | dependencies | upward_calls $(awk '{ print $1 }' <<<"$list") | nothing pure_directories_call_only_lower_layers
-symbol_uses "$objects/qdiskd/protocol" qdiskd/protocol | cycles | nothing protocol_files_form_no_cycle
-wrong_protocol_order "$objects/qdiskd/protocol" | nothing protocol_files_call_only_earlier_files
+objects_of              pure | dependencies | upward_calls $(awk '{ print $1 }' <<<"$list") | nothing pure_directories_call_only_lower_layers
+symbol_uses "$objects/qdiskd/core/protocol" qdiskd/core/protocol | cycles | nothing protocol_files_form_no_cycle
+wrong_protocol_order "$objects/qdiskd/core/protocol" | nothing protocol_files_call_only_earlier_files
 
 check the_daemon_is_built test -e "$objects/qdiskd/daemon/main.o"
 {
@@ -271,16 +271,16 @@ engine_writes | nothing only_the_engine_writes_to_its_state
 # Prove that these checks can fail, by running them on a copy of the tree with planted violations.
 cp -r include qdiskd mkqdisk cman-shim "$toy"
 cd "$toy" || exit 99
-echo '#include "disk/aio.h"' >>qdiskd/protocol/vote.c
-echo '#include <time.h>' >>qdiskd/params/params.c
+echo '#include "io/disk/aio.h"' >>qdiskd/core/protocol/vote.c
+echo '#include <time.h>' >>qdiskd/core/params/params.c
 echo '#include <libaio.h>' >>qdiskd/daemon/main.c
 mkdir qdiskd/new && echo '#include "qd_protocol.h"' >qdiskd/new/new.c
-wrong_includes | found include_of_a_higher_layer_is_detected '^qdiskd/protocol/vote.c includes qdiskd/disk/aio.h'
+wrong_includes | found include_of_a_higher_layer_is_detected '^qdiskd/core/protocol/vote.c includes qdiskd/io/disk/aio.h'
 wrong_includes | found unlisted_directory_is_detected '^qdiskd/new/new.c'
-wrong_libraries | found impure_header_in_a_pure_directory_is_detected '^qdiskd/params/params.c includes <time.h>'
+wrong_libraries | found impure_header_in_a_pure_directory_is_detected '^qdiskd/core/params/params.c includes <time.h>'
 wrong_libraries | found a_library_in_the_wrong_folder_is_found '^qdiskd/daemon/main.c includes <libaio.h>'
-echo 'cibadmin --query' >>qdiskd/setup/qdisk-change
-pacemaker_calls | found pacemakers_tool_in_another_directory_is_detected '^qdiskd/setup/qdisk-change'
+echo 'cibadmin --query' >>qdiskd/tools/change/qdisk-change
+pacemaker_calls | found pacemakers_tool_in_another_directory_is_detected '^qdiskd/tools/change/qdisk-change'
 echo '#include <stdlib.h>
 int n = 5; void *f(void); void *f(void) { return malloc(n++); }' >impure.c
 ${CC:-cc} -c impure.c
@@ -293,9 +293,9 @@ daemon_includes | cycles | found cycle_of_includes_is_detected '^cycle:.* heuris
 cp -r "$objects/qdiskd/daemon" objects
 echo 'void daemon_exit(void); void daemon_now_ms(void) { daemon_exit(); }' | ${CC:-cc} -x c -c -o objects/clock.o -
 symbol_uses objects qdiskd/daemon | cycles | found cycle_of_symbols_is_detected '^cycle:.* clock'
-cp -r "$objects/qdiskd/protocol" protocol
+cp -r "$objects/qdiskd/core/protocol" protocol
 echo 'void vote_step(void); void node_votes(void) { vote_step(); }' | ${CC:-cc} -x c -c -o protocol/quorum.o -
-symbol_uses protocol qdiskd/protocol | cycles | found cycle_in_the_protocol_is_detected '^cycle:.* quorum'
+symbol_uses protocol qdiskd/core/protocol | cycles | found cycle_in_the_protocol_is_detected '^cycle:.* quorum'
 wrong_protocol_order ./protocol | found call_of_a_later_file_is_detected '^quorum.o uses vote_step'
 echo ./protocol/peer.o ./params/params.o f | upward_calls protocol params | found call_of_a_higher_layer_is_detected '^protocol uses f'
 echo 'd->pending.phase;' >>qdiskd/daemon/monitor_startup.c

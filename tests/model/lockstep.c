@@ -415,7 +415,7 @@ static void lockstep_tick(void)
 	NODE.ticked = true;
 }
 
-/* Report the model's corosync to the code, as qdiskd/corosync/ would. */
+/* Report the model's corosync to the code, as qdiskd/io/corosync/ would. */
 static void lockstep_observe(void)
 {
 	const struct Corosync *model = &SPEC_CS;

@@ -48,8 +48,8 @@ verifier_build() {
 
 # verifiers_build: build both verifiers.
 verifiers_build() {
-	is_current "$out/code/guard.o" qdiskd/guard include tests/model/model.inc ||
-		{ mkdir -p "$out/code" && cp -r qdiskd/guard "$out/code" && guard_compile "$out/code" -O1; } || return
+	is_current "$out/code/guard.o" qdiskd/core/guard include tests/model/model.inc ||
+		{ mkdir -p "$out/code" && cp -r qdiskd/core/guard "$out/code" && guard_compile "$out/code" -O1; } || return
 	verifier_build guard lockstep.c && verifier_build outage outage_lockstep.c
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The specification of outage mode (qdiskd/guard/outage.c), and of the world around it. pair.pml and
+/* The specification of outage mode (qdiskd/core/guard/outage.c), and of the world around it. pair.pml and
  * majority.pml have the rules for the two sizes of cluster. Spin proves no-split-brain: the vote never
  * counts in two views that have no node in common.
  *

@@ -11,7 +11,7 @@
 # changed, compile the I/O-free parts of the daemon. The tests keep the original header.
 objects_build() {
 	local file files=$changed
-	[[ $changed != *.h* ]] || files=$(echo qdiskd/{format,guard,protocol,params,check,engine}/*.c)
+	[[ $changed != *.h* ]] || files=$(echo qdiskd/core/*/*.c)
 	objects=()
 	for file in $files; do
 		(cd "$dir" && ${CC:-gcc} -std=gnu11 "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -DQD_HEURISTICSDIR='"/"' -DQD_SBINDIR='"/"' \
@@ -71,8 +71,8 @@ unit_build() {
 	# As in the normal build, the fixtures come first, so that they satisfy no reference of the product.
 	objects=("$BUILD/tests/fixtures.a" "${objects[@]}")
 	program_link test "tests/$1.c" "tests/${1%/*}"/*_fixture.c || return
-	[[ $changed == *qdiskd/fence/* || $1 == unit/fence/* ]] || return 0
-	cp "$BUILD"/qdisk-{run-agent,readconf} "$dir" && program_link qdisk-fence-helper qdiskd/agents/fence_helper.c
+	[[ $changed == *qdiskd/io/fence/* || $1 == unit/fence/* ]] || return 0
+	cp "$BUILD"/qdisk-{run-agent,readconf} "$dir" && program_link qdisk-fence-helper qdiskd/tools/agents/fence_helper.c
 }
 
 kill_by_unit() {
@@ -88,7 +88,7 @@ kill_by_unit() {
 
 kill_by_lockstep() {
 	local configuration=${fields[$name Lockstep]}
-	mv "$dir/qdiskd/guard" "$dir" || return
+	mv "$dir/qdiskd/core/guard" "$dir" || return
 	guard_compile "$dir" -O0 || { echo "does not compile"; return; }
 	verifier_link "$(model_of "$configuration")" "$dir" "$dir/pan" || { echo "does not link"; return; }
 	refute "$dir" "$configuration" ""

@@ -22,7 +22,7 @@ jobs=${SAMPLE_JOBS:-4}
 PLAIN=(B=build/plain 'CFLAGS=-O1 -w')
 
 # The protocol and the guard have hand-written mutants.
-EXCLUDED='^qdiskd/(protocol|guard)/'
+EXCLUDED='^qdiskd/core/(protocol|guard)/'
 
 # isolated COMMAND...: run the command on a copy of the source tree that is discarded afterward. Its PID
 # namespace confines the signals and reboots of a mutant, and ends all processes that it leaves.

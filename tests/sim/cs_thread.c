@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* A model of the daemon's corosync thread (qdiskd/corosync/thread.c). The thread takes requests
+/* A model of the daemon's corosync thread (qdiskd/io/corosync/thread.c). The thread takes requests
  * from a mailbox that holds one vote, keeps a snapshot of corosync's state, and wakes the engine
  * when something relevant has changed. */
-#include "corosync/state.h"
+#include "io/corosync/state.h"
 #include "sim.h"
 
 static void wake_up(struct sim_world *w, struct sim_node *n)
@@ -214,7 +214,7 @@ static void vote_poll(struct sim_world *w, struct sim_node *n)
 }
 
 /* Poll the newly requested vote, or one that has waited for an echo or must be repeated, as
- * qdiskd/corosync/thread.c does. */
+ * qdiskd/io/corosync/thread.c does. */
 static void vote_take(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_cs_thread *thread = &n->cs_thread;

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <syslog.h>
 
-#include "disk/discover.h"
+#include "io/disk/discover.h"
 #include "sim.h"
 #include "daemon/clock.h"
 #include "daemon/context.h"

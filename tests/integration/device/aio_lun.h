@@ -6,7 +6,7 @@
 #ifndef TEST_INTEGRATION_DEVICE_AIO_LUN_H
 #define TEST_INTEGRATION_DEVICE_AIO_LUN_H
 
-#include "disk/aio.h"
+#include "io/disk/aio.h"
 
 #include <errno.h>
 #include <fcntl.h>

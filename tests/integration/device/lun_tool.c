@@ -29,7 +29,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "disk/discover.h"
+#include "io/disk/discover.h"
 #include "qd_eventlog.h"
 
 static int fail(const char *what, int error)

@@ -6,7 +6,7 @@
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-help.XXXXXX") || exit 1
 trap clean_up EXIT
 : > "$tmp/why"
-table=../../../qdiskd/tool/main.c
+table=../../../qdiskd/tools/tool/main.c
 mapfile -t commands < <(sed -n 's/^\t{ "\([a-z-]*\)", .*/\1/p' $table)
 
 # has_help COMMAND: the overview lists the command, and its help starts with its own usage line.

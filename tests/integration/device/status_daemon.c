@@ -19,7 +19,7 @@
 #include <unistd.h>
 
 #include "../../unit/status/status_fixture.h"
-#include "system/file.h"
+#include "io/system/file.h"
 
 static void two_nodes(struct status_snapshot *s)
 {

@@ -4,7 +4,7 @@
  * accepts as the quorum disk in use, and that the descriptors it returns work. Needs root.
  */
 #include "aio_lun.h"
-#include "disk/reopen_helper.h"
+#include "io/disk/reopen_helper.h"
 
 #include <sys/stat.h>
 

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "../../unit/test.h"
-#include "system/runner.h"
+#include "io/system/runner.h"
 
 static char shell[] = "/tmp/qdisk-shell.XXXXXX";
 static enum runner_end end;

@@ -14,7 +14,7 @@
 
 #include "../../unit/test.h"
 
-#include "system/watchdog.h"
+#include "io/system/watchdog.h"
 
 extern char **environ;
 

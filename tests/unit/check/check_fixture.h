@@ -4,7 +4,7 @@
 #define TEST_CHECK_CHECK_FIXTURE_H
 
 #include "../config/clusterconf_fixture.h"
-#include "tool/cmd_check.h"
+#include "tools/tool/cmd_check.h"
 
 static struct qd_cs_config corosync;
 static struct qd_params params;

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "../expected.h"
 
-#include "check/disk_report.h"
+#include "core/check/disk_report.h"
 
 static struct disk_report_inputs f;
 static struct qd_params p;

@@ -15,7 +15,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "config/clusterconf.h"
+#include "io/config/clusterconf.h"
 
 static struct qd_config config;
 static char error[CLUSTERCONF_ERROR_LEN];

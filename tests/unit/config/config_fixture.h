@@ -6,7 +6,7 @@
 #ifndef TEST_CONFIG_CONFIG_FIXTURE_H
 #define TEST_CONFIG_CONFIG_FIXTURE_H
 
-#include "config/config.h"
+#include "io/config/config.h"
 #include "clusterconf_fixture.h"
 
 static const char good[] =

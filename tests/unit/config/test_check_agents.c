@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/config/agent_metadata.c, which parses a fence agent's metadata and checks the
+ * Tests of qdiskd/io/config/agent_metadata.c, which parses a fence agent's metadata and checks the
  * configured arguments against it. The sample metadata follows Debian's fence-agents package.
  */
-#include "config/agent_metadata.h"
+#include "io/config/agent_metadata.h"
 
 #include <errno.h>
 #include <stdio.h>

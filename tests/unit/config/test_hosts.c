@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of qdiskd/config/hosts.c, which finds node names that /etc/hosts maps to loopback. */
-#include "config/hosts.h"
+/* Tests of qdiskd/io/config/hosts.c, which finds node names that /etc/hosts maps to loopback. */
+#include "io/config/hosts.h"
 
 #include <string.h>
 

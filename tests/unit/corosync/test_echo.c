@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/corosync/echo.c: which votes must wait for an echo, and which of corosync's
+ * Tests of qdiskd/io/corosync/echo.c: which votes must wait for an echo, and which of corosync's
  * messages about earlier votes may still be in flight. echo.h explains the problem.
  */
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 
 #include "../test.h"
 
-#include "corosync/echo.h"
+#include "io/corosync/echo.h"
 
 enum { DEVICE_TIMEOUT_MS = 1400, NOW = 100000 };
 

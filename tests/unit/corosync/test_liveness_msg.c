@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/corosync/liveness_msg.c: the liveness messages that members exchange over CPG,
+ * Tests of qdiskd/io/corosync/liveness_msg.c: the liveness messages that members exchange over CPG,
  * their wire format, and the point in time up to which each message proves something.
  */
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 
 #include "../test.h"
 
-#include "corosync/liveness_msg.h"
+#include "io/corosync/liveness_msg.h"
 
 enum { NOW = 100000, NODES = 3, SHORT = 40 };
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/corosync/state.c, the part of the corosync adapter that performs no I/O: how
+ * Tests of qdiskd/io/corosync/state.c, the part of the corosync adapter that performs no I/O: how
  * callbacks and poll results update the state, and how cmap keys and sbd's timeout are parsed.
  */
 #include "../test.h"
 #include <errno.h>
 #include <string.h>
 
-#include "corosync/state.h"
+#include "io/corosync/state.h"
 
 static const struct qd_ring_id ring4 = { .node_id = 1, .seq = 4 };
 static const struct qd_ring_id ring8 = { .node_id = 1, .seq = 8 };

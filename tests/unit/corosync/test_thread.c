@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of when the helper thread in corosync/thread.c sends messages and kills peers. The test runs
+ * Tests of when the helper thread in io/corosync/thread.c sends messages and kills peers. The test runs
  * the thread's loop one pass at a time, and decides when a message returns. Corosync is a stub;
  * tests/integration/cluster/corosync/cs_adapter.sh uses the real one.
  */
@@ -13,8 +13,8 @@
 
 #include "../test.h"
 
-#include "corosync/internal.h"
-#include "system/clock.h"
+#include "io/corosync/internal.h"
+#include "io/system/clock.h"
 
 static struct cs cs;
 static jmp_buf asleep;

@@ -8,7 +8,7 @@
 
 #include "daemon/daemon.h"
 #include "daemon/disk_reopen.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 #define HEALTHY_AFTER 64 /* consecutive successes that end a series of errors */
 

@@ -8,7 +8,7 @@
 
 #include "../engine/engine_fixture.h"
 
-#include "corosync/internal.h"
+#include "io/corosync/internal.h"
 
 TEST(new_membership_starts_a_cycle_without_a_tick, following)
 {

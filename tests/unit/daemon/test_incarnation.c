@@ -10,7 +10,7 @@
 #include "daemon/clock.h"
 #include "daemon/control.h"
 #include "daemon/status_snapshot.h"
-#include "pacemaker/listener.h"
+#include "io/pacemaker/listener.h"
 
 enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 

@@ -10,7 +10,7 @@
 #include "daemon/daemon.h"
 #include "daemon/clock.h"
 #include "daemon/process.h"
-#include "system/libexec.h"
+#include "io/system/libexec.h"
 
 static const struct runner_result passes = { .end = RUNNER_EXITED, .output = "" };
 static const struct runner_result finds_error = { .end = RUNNER_EXITED,

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "../engine/engine_fixture.h"
-#include "corosync/internal.h"
+#include "io/corosync/internal.h"
 #include "daemon/daemon.h"
-#include "disk/aio.h"
+#include "io/disk/aio.h"
 #include "daemon/clock.h"
 #include "daemon/context.h"
 #include "daemon/restart_exec.h"

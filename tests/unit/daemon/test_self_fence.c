@@ -22,7 +22,7 @@
 #include "../test.h"
 
 #include "daemon/daemon.h"
-#include "system/log.h"
+#include "io/system/log.h"
 #include "daemon/clock.h"
 #include "daemon/exit_status.h"
 

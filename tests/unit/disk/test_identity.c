@@ -11,7 +11,7 @@
 #include <unistd.h>
 #include "../test.h"
 
-#include "disk/identity.h"
+#include "io/disk/identity.h"
 
 static const struct disk_identity_name alpha = { .label = "alpha",
 						 .device = "",

@@ -2,7 +2,7 @@
 /* Tests of how the mount of a quorum disk file is classified. */
 #include "../test.h"
 
-#include "disk/nfs.h"
+#include "io/disk/nfs.h"
 
 #define MOUNT "71 25 0:52 / /mnt/a\\040-\\040b rw,relatime shared:9 - "
 

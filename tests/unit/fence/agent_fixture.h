@@ -3,7 +3,7 @@
 #ifndef TEST_FENCE_AGENT_FIXTURE_H
 #define TEST_FENCE_AGENT_FIXTURE_H
 
-#include "fence/session.h"
+#include "io/fence/session.h"
 #include "fence_fixture.h"
 
 extern struct qd_config config2; /* the configuration after a reload */

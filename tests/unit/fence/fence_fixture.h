@@ -6,7 +6,7 @@
 #ifndef TEST_FENCE_FENCE_FIXTURE_H
 #define TEST_FENCE_FENCE_FIXTURE_H
 
-#include "fence/fence.h"
+#include "io/fence/fence.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
  */
 #include "agent_fixture.h"
 
-#include "config/agent_args.h"
+#include "io/config/agent_args.h"
 
 /* ---- Exit statuses ---- */
 

@@ -9,9 +9,9 @@
 #include <sys/un.h>
 #include <sys/wait.h>
 
-#include "agents/fence_client.h"
-#include "agents/fence_local.h"
-#include "corosync/cs.h"
+#include "tools/agents/fence_client.h"
+#include "tools/agents/fence_local.h"
+#include "io/corosync/cs.h"
 
 /* ---- Fencing without qdiskd ---- */
 

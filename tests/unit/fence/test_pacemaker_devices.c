@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of the one answer to "can Pacemaker on this node fence that node" (fence/pacemaker_devices.c).
+/* Tests of the one answer to "can Pacemaker on this node fence that node" (io/fence/pacemaker_devices.c).
  * Scripts stand in for the fencer; tests/integration/cluster has the same cases with the real one. */
 #include "agent_fixture.h"
 
-#include "system/libexec.h"
+#include "io/system/libexec.h"
 
 #define FOR(node)      NVPAIR("pcmk_host_list", node)
 #define POWER(id)      DEVICE(id, "fence_test", FOR("n2") NVPAIR("ip", id))

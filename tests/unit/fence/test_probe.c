@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of fence/probe.c, which checks whether another node's fence device responds. */
+/* Tests of io/fence/probe.c, which checks whether another node's fence device responds. */
 #include "agent_fixture.h"
 
 #define ANSWERS "the other node's fence device answers"

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of what fence/probe.c reports about this node's network. The kernel's interfaces and routes
+ * Tests of what io/fence/probe.c reports about this node's network. The kernel's interfaces and routes
  * and corosync's addresses are stubs, and ping is a script.
  */
 #include "agent_fixture.h"
 
 #include <errno.h>
 
-#include "corosync/cs.h"
-#include "system/network.h"
+#include "io/corosync/cs.h"
+#include "io/system/network.h"
 
 #define LINK_INTERFACE "eth0" /* carries all of corosync's links */
 

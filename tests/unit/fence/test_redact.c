@@ -3,7 +3,7 @@
  * Tests of which agent attributes are masked in log messages. The first test uses the metadata of
  * the fence agents that are installed on this machine, and is skipped if there are none.
  */
-#include "fence/session.h"
+#include "io/fence/session.h"
 
 #include <regex.h>
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the survey of the local Pacemaker's state, with the real helper and a fake crm_mon. */
-#include "pacemaker/survey.h"
+#include "io/pacemaker/survey.h"
 #include "fence_fixture.h"
 
 #define DEVICE_FOR(id, node) DEVICE(id, "fence_test", NVPAIR("pcmk_host_list", node))

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of qdiskd/format/block.c: status blocks must match the tables in qdisk-format(5). */
+/* Tests of qdiskd/core/format/block.c: status blocks must match the tables in qdisk-format(5). */
 #include "format_fixture.h"
 
 static uint8_t bytes[4096];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how the guard counts votes, detects a quorum mismatch, and handles restarts of corosync
- * (qdiskd/guard/count.c). */
+ * (qdiskd/core/guard/count.c). */
 #include "guard_fixture.h"
 
 #define by_device()  (observe(), qd_guard_quorate_by_device(&guard, &params))

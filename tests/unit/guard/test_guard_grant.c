@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests what the guard inherits at startup, which mark it writes, and when it gives and ends a
- * grant (qdiskd/guard/grant.c). */
+ * grant (qdiskd/core/guard/grant.c). */
 #include "guard_fixture.h"
 
 /* Assert that the last block has a mark with these nodes, or that it has no mark. */

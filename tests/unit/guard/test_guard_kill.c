@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests when the guard has the local corosync killed (qdiskd/guard/vote.c). */
+/* Tests when the guard has the local corosync killed (qdiskd/core/guard/vote.c). */
 #include "guard_fixture.h"
 
 /* Show `cs` to the guard, and assert the verdict on a request to leave the vote unchanged. */

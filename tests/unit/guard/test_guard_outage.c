@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when the guard allows a vote without the disk, and when it expects a peer to cast one
- * (qdiskd/guard/outage.c). */
+ * (qdiskd/core/guard/outage.c). */
 #include "guard_fixture.h"
 
 #define is_ready()	   qd_guard_outage_ready(&guard, &params)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how the guard reads the peers' slots, which marks conflict, when they expire, and when a
- * disk is in use (qdiskd/guard/peers.c). */
+ * disk is in use (qdiskd/core/guard/peers.c). */
 #include "guard_fixture.h"
 
 #define expiry_wait(id) qd_guard_expiry_wait_ms(&guard, &params, id)

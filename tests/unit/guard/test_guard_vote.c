@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which votes the guard passes on to corosync, and when it releases the mark
- * (qdiskd/guard/vote.c). */
+ * (qdiskd/core/guard/vote.c). */
 #include "guard_fixture.h"
 
 /* ---- Casting ---- */

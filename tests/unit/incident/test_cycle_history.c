@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* qdiskd/incident/history.c: what `qdisk-tool why -v` makes of a slot. */
+/* qdiskd/tools/incident/history.c: what `qdisk-tool why -v` makes of a slot. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "../expected.h"
 
-#include "incident/history.h"
+#include "tools/incident/history.h"
 #include "qd_protocol.h"
 
 static uint8_t slots[2 * QD_SLOT_BYTES]; /* of nodes 1 and 2 */

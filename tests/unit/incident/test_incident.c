@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* qdiskd/incident: an explanation states only what the records show. */
+/* qdiskd/tools/incident: an explanation states only what the records show. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "../expected.h"
 
 #include "qd_protocol.h"
-#include "incident/explain.h"
-#include "incident/incident_json.h"
-#include "incident/node_state.h"
-#include "incident/now.h"
-#include "incident/report.h"
+#include "tools/incident/explain.h"
+#include "tools/incident/incident_json.h"
+#include "tools/incident/node_state.h"
+#include "tools/incident/now.h"
+#include "tools/incident/report.h"
 
 #define NIGHT_MS 1700000000000ull /* 22:13:20, so that second 100 is 22:15:00 */
 

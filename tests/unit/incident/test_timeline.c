@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* qdiskd/incident/timeline.c and cmd_why.c: merging the event logs of several nodes. */
+/* qdiskd/tools/incident/timeline.c and cmd_why.c: merging the event logs of several nodes. */
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,8 +8,8 @@
 
 #include "qd_history.h"
 #include "qd_protocol.h"
-#include "tool/cmd_why.h"
-#include "client/exit_status.h"
+#include "tools/tool/cmd_why.h"
+#include "tools/client/exit_status.h"
 
 #define NODES 3u
 #define NIGHT 1700000000u

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the hints that qdiskd takes from Pacemaker's CIB. */
-#include "pacemaker/cib.h"
+#include "io/pacemaker/cib.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "../test.h"
-#include "config/clusterconf.h"
+#include "io/config/clusterconf.h"
 
 #define NVPAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
 #define SET(pairs)	    "<instance_attributes id='s'>" pairs "</instance_attributes>"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the parsers for the XML output of stonith_admin and crm_mon. */
-#include "pacemaker/output.h"
+#include "io/pacemaker/output.h"
 
 #include <errno.h>
 #include <string.h>

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "../protocol/protocol_fixture.h"
-#include "params/internal.h"
+#include "core/params/internal.h"
 
 extern struct qd_config config;
 extern struct qd_cs_config cs_config;

@@ -10,7 +10,7 @@
 
 #include <unistd.h>
 
-#include "params/corosync_conf.h"
+#include "core/params/corosync_conf.h"
 #include "../config/clusterconf_fixture.h"
 #include "qd_params.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of the timing constraints and value ranges in qdiskd/params/params.c.
+ * Tests of the timing constraints and value ranges in qdiskd/core/params/params.c.
  * See qdisk-protocol(7), "Timeouts".
  */
 #include "params_fixture.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/params/corosync_checks.c, which compares the nodes, votes and quorum device settings in
+ * Tests of qdiskd/core/params/corosync_checks.c, which compares the nodes, votes and quorum device settings in
  * cluster.conf with corosync's runtime configuration.
  */
 #include "params_fixture.h"

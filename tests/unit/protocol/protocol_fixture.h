@@ -7,7 +7,7 @@
 #include <string.h>
 #include "../test.h"
 
-#include "protocol/internal.h"
+#include "core/protocol/internal.h"
 
 /**
  * Timings in milliseconds or cycles, for a token timeout of 3 seconds. tko is smaller than the

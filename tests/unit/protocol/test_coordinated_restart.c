@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the coordinated restart (qdiskd/protocol/coordinated_restart.c): which nodes are waited for, and when
+/* Tests the coordinated restart (qdiskd/core/protocol/coordinated_restart.c): which nodes are waited for, and when
  * this node may stop. See qdisk-admin(7), "Coordinated restart". */
 #include "protocol_scene.h"
 

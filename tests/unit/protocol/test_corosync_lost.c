@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how a node behaves while corosync is gone or stalled, and that it does nothing after
- * requesting its exit (qdiskd/protocol/step.c). */
+ * requesting its exit (qdiskd/core/protocol/step.c). */
 #include "protocol_scene.h"
 
 /* The daemon survives the death of corosync. */

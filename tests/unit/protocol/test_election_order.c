@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests which bid a node acknowledges (qdiskd/protocol/election.c): the order of bidders, and bids
+/* Tests which bid a node acknowledges (qdiskd/core/protocol/election.c): the order of bidders, and bids
  * from another partition. See qdisk-protocol(7), "Election". */
 #include "protocol_scene.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which peers a master evicts, when it does so, and what the eviction contains
- * (qdiskd/protocol/eviction.c). See qdisk-protocol(7), "Failure detection" and "Evictions". */
+ * (qdiskd/core/protocol/eviction.c). See qdisk-protocol(7), "Failure detection" and "Evictions". */
 #include "protocol_scene.h"
 
 static void corrupt(uint32_t id)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of the decisions about fencing requests (qdiskd/protocol/fence_query.c). */
+/* Tests of the decisions about fencing requests (qdiskd/core/protocol/fence_query.c). */
 #include <string.h>
 
 #include "../test.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests fencing on request, the fencing delays, and when an administrator may confirm that a node is
- * off (qdiskd/protocol/fence.c). See qdisk-protocol(7), "Fencing". */
+ * off (qdiskd/core/protocol/fence.c). See qdisk-protocol(7), "Fencing". */
 #include "protocol_scene.h"
 
 /* ---- Fencing on request ---- */

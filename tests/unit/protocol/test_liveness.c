@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests local liveness (qdiskd/protocol/liveness.c): liveness messages and acks, self-fencing and the
+/* Tests local liveness (qdiskd/core/protocol/liveness.c): liveness messages and acks, self-fencing and the
  * watchdog. See qdisk-protocol(7), "Failure detection" and "Self-fencing". */
 #include "protocol_scene.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests which nodes must confirm a maintenance order (qdiskd/protocol/maintenance.c). */
+/* Tests which nodes must confirm a maintenance order (qdiskd/core/protocol/maintenance.c). */
 #include "protocol_scene.h"
 
 #define unconfirmed_by(nodes) is(qd_maintenance_unconfirmed(&m.s), nodes)

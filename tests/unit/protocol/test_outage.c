@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests outage mode (qdiskd/protocol/outage.c): when a node announces it, when it votes on that
+/* Tests outage mode (qdiskd/core/protocol/outage.c): when a node announces it, when it votes on that
  * basis, and when it fences. The vote guard's part is tested in tests/unit/guard. See
  * qdisk-protocol(7), "Outage mode". */
 #include "protocol_scene.h"

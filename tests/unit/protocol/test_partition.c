@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which partition keeps the master role after a network failure
- * (qdiskd/protocol/partition.c). See qdisk-protocol(7), "Partitions". */
+ * (qdiskd/core/protocol/partition.c). See qdisk-protocol(7), "Partitions". */
 #include "protocol_scene.h"
 
 #define FENCES	QD_EXT_CAN_FENCE

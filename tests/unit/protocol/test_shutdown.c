@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the clean shutdown (qdiskd/protocol/shutdown.c): withdraw the vote, unregister the quorum
+/* Tests the clean shutdown (qdiskd/core/protocol/shutdown.c): withdraw the vote, unregister the quorum
  * device, write the shutdown record, and exit. See qdisk-protocol(7), "Shutdown". */
 #include "protocol_scene.h"
 

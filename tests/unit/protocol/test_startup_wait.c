@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the record of the last quorate membership, and the wait of a starting partition
- * (qdiskd/protocol/startup_wait.c). See qdisk-protocol(7), "Startup wait". */
+ * (qdiskd/core/protocol/startup_wait.c). See qdisk-protocol(7), "Startup wait". */
 #include "protocol_scene.h"
 
 enum { N1 = 1, N2 = 2, N3 = 4 };

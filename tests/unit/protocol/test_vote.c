@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when a node casts, holds and withdraws the vote, with and without master_wins
- * (qdiskd/protocol/vote.c). See qdisk-protocol(7), "Vote". */
+ * (qdiskd/core/protocol/vote.c). See qdisk-protocol(7), "Vote". */
 #include "protocol_scene.h"
 
 /* ---- Casting and withdrawing ---- */

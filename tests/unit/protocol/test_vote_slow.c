@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests that slow I/O has no effect on the vote until withdraw_timeout (qdiskd/protocol/vote.c).
+/* Tests that slow I/O has no effect on the vote until withdraw_timeout (qdiskd/core/protocol/vote.c).
  * The vote stays unchanged, or is cast if this node has a recent heartbeat.
  * See qdisk-protocol(7), "Vote". */
 #include "protocol_scene.h"

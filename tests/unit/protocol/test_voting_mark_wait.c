@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests which voting marks of peers block a takeover, and for how long (qdiskd/guard/peers.c).
+/* Tests which voting marks of peers block a takeover, and for how long (qdiskd/core/guard/peers.c).
  * See qdisk-protocol(7), "Voting mark". */
 #include "protocol_scene.h"
 

@@ -6,7 +6,7 @@
 #ifndef TEST_STATUS_STATUS_FIXTURE_H
 #define TEST_STATUS_STATUS_FIXTURE_H
 
-#include "status/server.h"
+#include "daemon/status/server.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/status/file.c: readers always see a complete status file, and writing it never
+ * Tests of qdiskd/daemon/status/file.c: readers always see a complete status file, and writing it never
  * blocks the daemon.
  */
 #include "status_fixture.h"
-#include "system/log.h"
+#include "io/system/log.h"
 
 static struct status_file f;
 

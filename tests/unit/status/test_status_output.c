@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Compares the whole output of `qdisk-tool status` and `qdisk-tool metrics` for fixed states. */
 #include "../expected.h"
-#include "status/writer.h"
+#include "daemon/status/writer.h"
 #include "status_fixture.h"
-#include "tool/cmd_metrics.h"
-#include "tool/cmd_status.h"
+#include "tools/tool/cmd_metrics.h"
+#include "tools/tool/cmd_status.h"
 
 static void assert_screen(const char *json, struct screen screen, bool verbose, int code)
 {

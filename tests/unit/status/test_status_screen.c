@@ -3,10 +3,10 @@
  * Tests of the summary that `qdisk-tool status` prints: whether the cluster would survive the next
  * failure, what is wrong now, and what effect each possible failure would have.
  */
-#include "disk/device.h"
-#include "status/writer.h"
+#include "io/disk/device.h"
+#include "daemon/status/writer.h"
 #include "status_fixture.h"
-#include "tool/cmd_status.h"
+#include "tools/tool/cmd_status.h"
 
 #define UNWRAPPED 400u /* a width at which no line is wrapped */
 

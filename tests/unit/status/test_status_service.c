@@ -4,10 +4,10 @@
  * that the status screen, the JSON, the metrics and the monitoring plugin agree on it.
  */
 #include "status_fixture.h"
-#include "tool/cmd_metrics.h"
-#include "agents/check_qdisk_output.h"
-#include "client/status_reply.h"
-#include "tool/cmd_status.h"
+#include "tools/tool/cmd_metrics.h"
+#include "tools/agents/check_qdisk_output.h"
+#include "tools/client/status_reply.h"
+#include "tools/tool/cmd_status.h"
 
 enum { N1 = 1, N2 = 2, N3 = 4 }; /* masks */
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of qdiskd/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its replies. */
+/* Tests of qdiskd/tools/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its replies. */
 #include "status_fixture.h"
-#include "client/status_reply.h"
-#include "status/client.h"
-#include "tool/cmd_status.h"
+#include "tools/client/status_reply.h"
+#include "daemon/status/client.h"
+#include "tools/tool/cmd_status.h"
 
 /* Serve the fixture's socket in a child process, and return its process ID. */
 static pid_t server_fork(void)

@@ -6,7 +6,7 @@
 #ifndef TEST_SYSTEM_LOG_FIXTURE_H
 #define TEST_SYSTEM_LOG_FIXTURE_H
 
-#include "system/log.h"
+#include "io/system/log.h"
 
 #include <stdio.h>
 #include <string.h>

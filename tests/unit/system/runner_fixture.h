@@ -3,7 +3,7 @@
 #ifndef TEST_SYSTEM_RUNNER_FIXTURE_H
 #define TEST_SYSTEM_RUNNER_FIXTURE_H
 
-#include "system/runner.h"
+#include "io/system/runner.h"
 
 #include <errno.h>
 #include <poll.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of how qdiskd/system starts threads, child processes and programs, and drops privileges. */
+/* Tests of how qdiskd/io/system starts threads, child processes and programs, and drops privileges. */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/capability.h>
@@ -17,11 +17,11 @@
 #include "../test.h"
 
 #include "qd_logmsg.h"
-#include "system/child.h"
-#include "system/command_output.h"
-#include "system/file.h"
-#include "system/privileges.h"
-#include "system/thread.h"
+#include "io/system/child.h"
+#include "io/system/command_output.h"
+#include "io/system/file.h"
+#include "io/system/privileges.h"
+#include "io/system/thread.h"
 
 #define STACK_BYTES ((size_t)3 << 20)
 #define WAIT_MS	    60000

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of file_map_word() in qdiskd/system/file.c, by which a number outlives the daemon. */
+/* Tests of file_map_word() in qdiskd/io/system/file.c, by which a number outlives the daemon. */
 #include <errno.h>
 #include <stdio.h>
 #include <unistd.h>
 
 #include "../test.h"
 
-#include "system/file.h"
+#include "io/system/file.h"
 
 static char path[64];
 static _Atomic uint64_t *word;

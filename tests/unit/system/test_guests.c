@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of system/guests.c, with real sockets. The names of virtual machines and of watchdog-mux need
+/* Tests of io/system/guests.c, with real sockets. The names of virtual machines and of watchdog-mux need
  * root, so tests/integration/cluster/configuration/no_cluster_conf.sh covers those. */
-#include "system/guests.h"
+#include "io/system/guests.h"
 
 #include <stddef.h>
 #include <stdio.h>

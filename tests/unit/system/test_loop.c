@@ -6,7 +6,7 @@
 
 #include "../test.h"
 
-#include "system/loop.h"
+#include "io/system/loop.h"
 
 static struct loop loop;
 static int first[2], second[2];

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of system/network.c, which detects link carrier and finds the default gateway. */
-#include "system/network.h"
+/* Tests of io/system/network.c, which detects link carrier and finds the default gateway. */
+#include "io/system/network.h"
 
 #include <arpa/inet.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* qdiskd/client: how the tools adapt their output to a terminal, and how they escape text. */
+/* qdiskd/tools/client: how the tools adapt their output to a terminal, and how they escape text. */
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
@@ -8,8 +8,8 @@
 
 #include "../test.h"
 
-#include "client/terminal.h"
-#include "client/text.h"
+#include "tools/client/terminal.h"
+#include "tools/client/text.h"
 
 /* Describe a real terminal with this many columns. NULL unsets a variable. */
 static struct screen terminal(unsigned short columns, const char *term, const char *no_color)

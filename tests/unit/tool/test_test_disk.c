@@ -8,8 +8,8 @@
 
 #include "../expected.h"
 
-#include "tool/cmd_test_disk.h"
-#include "tool/cmd_check.h"
+#include "tools/tool/cmd_test_disk.h"
+#include "tools/tool/cmd_check.h"
 
 /* ---- sysfs: a multipath device over two disks, and what the kernel says of their sessions ---- */
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# cs_adapter.sh: test qdiskd's corosync adapter (qdiskd/corosync) against a real corosync, on two
+# cs_adapter.sh: test qdiskd's corosync adapter (qdiskd/io/corosync) against a real corosync, on two
 # nodes in namespaces.
 #
 # The script runs in its own pid and mount namespaces, so all its processes die with it, however it

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* A command-line driver for the corosync adapter (qdiskd/corosync), used by
+/* A command-line driver for the corosync adapter (qdiskd/io/corosync), used by
  * cs_adapter.sh and stale_vote.sh.
  *
  *	cs_probe NAME INTERVAL_MS	read commands from stdin; print one reply line each
@@ -32,7 +32,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "corosync/cs.h"
+#include "io/corosync/cs.h"
 
 #define GOOD_MS	       200u /* how long a new vote is valid */
 #define PROBE_LINE_MAX 2048

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # slow_sync.sh: check that qdiskd's messages during a slow sync phase do not make corosync hang in
-# the next one; see end_token_hold() in qdiskd/corosync/votequorum.c. Only the UDP transports have
+# the next one; see end_token_hold() in qdiskd/io/corosync/votequorum.c. Only the UDP transports have
 # packets small enough for that. The long timeouts keep the slow node in the cluster.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# stale_vote.sh: test the handling of stale votes in qdiskd/corosync, using cs_probe.c.
+# stale_vote.sh: test the handling of stale votes in qdiskd/io/corosync, using cs_probe.c.
 #
 # If a vote is cast while the token is lost, corosync counts it in the next membership, even if the
 # vote is withdrawn there. qdiskd must therefore not cast a vote in that state. If corosync counts a

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The state of each peer's eviction and fencing. This file makes every transition in the tables in
+ * include/qd_state.h, and records whether the peer counts as fenced. The files above it decide when. */
+#include "internal.h"
+
+#define FENCE_PAUSE_MIN_MS 1000u
+#define FENCE_PAUSE_MAX_MS 60000u
+
+/* ---- The eviction ---- */
+
+void eviction_record(struct qd_peer *m, uint64_t incarnation, uint32_t evictor, uint64_t wall_s)
+{
+	/* A notice that has been published for another incarnation does not count for this one. */
+	if (m->eviction == QD_EVICTION_NONE || m->evicted_incarnation != incarnation)
+		m->eviction = QD_EVICTION_UNPUBLISHED;
+	m->evicted_incarnation = incarnation;
+	m->evictor = evictor;
+	m->evicted_wall_s = wall_s;
+	peer_down(m);
+}
+
+void eviction_record_notice(struct qd_peer *m, bool fenced)
+{
+	if (m->eviction == QD_EVICTION_UNPUBLISHED)
+		m->eviction = QD_EVICTION_PUBLISHED;
+	if (m->eviction == QD_EVICTION_NONE || !fenced)
+		return;
+	m->eviction = QD_EVICTION_NOTICE_FENCED;
+	m->fenced = true;
+	m->fenced_incarnation = m->evicted_incarnation;
+}
+
+/* ---- The request ---- */
+
+void fence_request_record(struct qd_peer *m)
+{
+	m->fence_requested = true;
+}
+
+void fence_request_drop(struct qd_peer *m)
+{
+	m->fence_requested = false;
+}
+
+/* ---- The operation ---- */
+
+void fence_op_begin(struct qd_peer *m)
+{
+	assert(m->fence_op == QD_FENCE_OP_IDLE);
+	m->fence_op = QD_FENCE_OP_AGENT;
+	m->fenced = false; /* the earlier fencing was not first-hand */
+	m->fence_attempts++;
+}
+
+void fence_op_cancel(struct qd_peer *m)
+{
+	if (qd_peer_being_fenced(m))
+		m->fence_op = QD_FENCE_OP_IDLE;
+}
+
+void fence_op_allow(struct qd_peer *m)
+{
+	if (m->fence_op == QD_FENCE_OP_UNDEFINED)
+		m->fence_op = QD_FENCE_OP_IDLE;
+}
+
+void fence_op_end(struct qd_peer *m, enum qd_fence_result result)
+{
+	const bool succeeded = result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC;
+
+	/* A peer that was fenced on request may not have been evicted yet; see
+	 * eviction_requested() in qdiskd/core/protocol/eviction.c. */
+	m->evict_next_tick = fence_is_requested(m) && !peer_evicted(m) && succeeded;
+	fence_request_drop(m);
+	fence_op_cancel(m);
+	switch (result) {
+	case QD_FENCE_SUCCESS:
+		m->fenced = true;
+		m->fenced_incarnation = m->block.incarnation;
+		m->survived_fencing = false;
+		break;
+	case QD_FENCE_FABRIC:
+		m->fabric_fenced_incarnation = m->block.incarnation;
+
+		/* That cannot be recorded if no block has been read, and must not be repeated. */
+		if (!m->block_valid)
+			m->fence_op = QD_FENCE_OP_UNDEFINED;
+		break;
+	case QD_FENCE_UNDEFINED:
+		m->fence_op = QD_FENCE_OP_UNDEFINED;
+		break;
+	case QD_FENCE_NONE:
+	case QD_FENCE_FAILED:
+		break;
+	}
+}
+
+uint64_t fence_pause_ms(uint32_t attempts)
+{
+	uint32_t doublings = 0;
+	uint64_t pause;
+
+	/* The count is 0 if it was reset while the attempt was in progress. */
+	if (attempts > 0)
+		doublings = attempts < 10 ? attempts - 1 : 9;
+	pause = (uint64_t)FENCE_PAUSE_MIN_MS << doublings;
+	return pause < FENCE_PAUSE_MAX_MS ? pause : FENCE_PAUSE_MAX_MS;
+}
+
+/* ---- The peer returns ---- */
+
+void fence_state_restart(struct qd_peer *m, const struct qd_block *b)
+{
+	m->fence_op = QD_FENCE_OP_IDLE;
+	m->fence_attempts = 0;
+	m->fence_next_ms = 0;
+	fence_request_drop(m);
+	m->evict_next_tick = false;
+	m->notice_reports_fencing = false;
+	m->survived_fencing &= !(b->ext.flags & QD_EXT_BOOTED);
+
+	/* If the peer survived fencing and has not booted since, its services may now run twice, so
+	 * the eviction carries over to the new incarnation. Otherwise forget the eviction, so that a
+	 * delayed write of the old incarnation cannot get the new one fenced. */
+	if (m->survived_fencing && m->eviction != QD_EVICTION_NONE) {
+		m->eviction = QD_EVICTION_UNPUBLISHED;
+		m->evicted_incarnation = b->incarnation;
+	} else {
+		m->eviction = QD_EVICTION_NONE;
+	}
+}
+
+void fence_success_forget(struct qd_peer *m)
+{
+	m->fenced = false;
+	m->fabric_fenced_incarnation = 0;
+}
+
+void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+{
+	struct qd_peer *m = peer_mut(s, id);
+
+	if (m->eviction == QD_EVICTION_NOTICE_FENCED)
+		m->eviction = QD_EVICTION_PUBLISHED;
+	m->fenced = false;
+	m->survived_fencing = true;
+	qd_guard_forget_stop(&s->guard, id);
+	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);
+
+	/* Retry immediately after the first attempt, and with the usual delay after later ones. */
+	if (m->fence_attempts > 1)
+		m->fence_next_ms = now_ms + fence_pause_ms(m->fence_attempts - 1);
+}
+
+/* ---- The guard ---- */
+
+void guard_report_fencing(struct qd_state *s)
+{
+	for_each_node (id, peers(s)) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		qd_guard_observe_fencing(&s->guard, &s->params, id, peer_fenced(m),
+					 m->block.incarnation);
+	}
+}

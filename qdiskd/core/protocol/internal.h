@@ -1,0 +1,731 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Internal interface between the protocol's source files.
+ *
+ * The files form layers, and appear here from the lowest to the highest. Each file calls only those
+ * that come before it. qdiskd/core/protocol/step.c comes after all of them, and calls them in the order of
+ * a step.
+ *
+ * Conventions for all functions: `s` is the protocol state, `in` is the input of the current
+ * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to
+ * QD_NODE_MAX, and `m` is the state of a peer. Times are in milliseconds of CLOCK_BOOTTIME. No
+ * function blocks, performs I/O or allocates memory. qdiskd/README defines the concepts, such as
+ * the voting mark and outage mode, and qdisk-protocol(7) specifies the protocol. */
+#ifndef QD_PROTOCOL_INTERNAL_H
+#define QD_PROTOCOL_INTERNAL_H
+
+#include <string.h>
+
+#include "qd_protocol.h"
+#include "qd_params.h"
+
+/**
+ * Check a deadline, and schedule a wake-up for it if it is still in the future. This is not a pure
+ * test: it lowers s->wake_ms, and so does every function that calls it.
+ *
+ * The wake-up time is reset in every step, so use this only for deadlines that every step checks
+ * after processing its input. Deadlines that only cycles check rely on the ticks instead.
+ *
+ * @return true if `at_ms` has been reached
+ */
+static inline bool check_deadline(struct qd_state *s, uint64_t at_ms, uint64_t now_ms)
+{
+	if (at_ms > now_ms && at_ms < s->wake_ms)
+		s->wake_ms = at_ms;
+	return at_ms <= now_ms;
+}
+
+/** Return all configured nodes except this one. */
+static inline qd_mask peers(const struct qd_state *s)
+{
+	return s->params.nodes & ~qd_bit(s->params.node_id);
+}
+
+/** Return the state of a peer for modification. */
+static inline struct qd_peer *peer_mut(struct qd_state *s, uint32_t id)
+{
+	assert(id >= 1 && id <= QD_NODE_MAX);
+	return &s->peer[id - 1];
+}
+
+/** Return the state of a peer for reading. */
+static inline const struct qd_peer *peer_of(const struct qd_state *s, uint32_t id)
+{
+	assert(id >= 1 && id <= QD_NODE_MAX);
+	return &s->peer[id - 1];
+}
+
+/** Mark the peer as down. It needs more than tko_up new heartbeats to be up again. */
+static inline void peer_down(struct qd_peer *m)
+{
+	m->up = false;
+	m->seen = 0;
+}
+
+/** Return true if a node in this state takes part in the protocol and must write heartbeats. */
+static inline bool state_is_active(enum qd_node_state state)
+{
+	return state == QD_STATE_INIT || state == QD_STATE_RUN || state == QD_STATE_MASTER;
+}
+
+/** Return true if corosync is connected and responding. */
+static inline bool cs_usable(const struct qd_corosync *cs)
+{
+	return cs->connected && !cs->stalled;
+}
+
+/* ---- qdiskd/core/protocol/action.c ---- */
+
+/**
+ * Append an action. `out` must have room for it.
+ * @return the action, whose payload is not initialized
+ */
+struct qd_action *action_add(struct qd_actions *out, enum qd_action_type type);
+
+/** Append a log message. `node`, `a` and `b` fill the placeholders of its template. */
+void logmsg_add(struct qd_actions *out, enum qd_logmsg_id id, uint32_t node, uint64_t a,
+		uint64_t b);
+
+/** Request self-fencing. Later steps do nothing. */
+void self_fence(struct qd_state *s, struct qd_actions *out, enum qd_self_fence reason);
+
+/** Request that the daemon exit with `status`. Later steps do nothing. */
+void exit_with(struct qd_state *s, struct qd_actions *out, int status);
+
+/** Log `reason` and request that the local corosync be killed, at most once per membership. */
+void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/self.c ---- */
+
+/** Change this node's role and restart its tick count. Asserts that the transition is legal. */
+void role_set(struct qd_state *s, enum qd_node_state role);
+
+/**
+ * Return the time from which the heartbeat age is measured: the start of the write that was the
+ * last heartbeat, or the start of the incarnation if it has had none. written() in
+ * qdiskd/core/protocol/step.c decides which writes count as heartbeats.
+ */
+uint64_t heartbeat_age_origin_ms(const struct qd_state *s);
+
+/* ---- qdiskd/core/protocol/quorum.c ---- */
+
+/** Return the sum of the configured votes of `nodes`, without the quorum disk's votes. */
+uint32_t node_votes(const struct qd_params *p, qd_mask nodes);
+
+/**
+ * Return the quorum that follows from the configured votes, including the quorum disk's. Corosync's
+ * quorum may be smaller if an administrator has lowered the expected votes.
+ */
+uint32_t configured_quorum(const struct qd_params *p);
+
+/**
+ * Return true if corosync reports the current membership as quorate, and its nodes alone reach both
+ * corosync's quorum and the configured one.
+ */
+bool quorate_without_disk(const struct qd_state *s);
+
+/** Return true if this node has yet to cast or withdraw the vote in the current membership. */
+bool sync_answer_pending(const struct qd_state *s);
+
+/* ---- qdiskd/core/protocol/peer_timings.c ---- */
+
+/**
+ * The timings that apply to one peer, as it advertises them in its block.
+ */
+struct peer_timings {
+	uint32_t interval_ms;
+	uint64_t heartbeat_timeout_ms; /* tko * interval */
+	uint32_t eviction_timeout_ms;  /* time without any sign of life until it is dead */
+};
+
+/** Return the timings that a peer advertises, with local values from `p` for any that it lacks. */
+struct peer_timings advertised_timings(const struct qd_peer *m, const struct qd_params *p);
+
+/**
+ * Return the time, in milliseconds, after which the partition prepares to do without a silent peer.
+ * That is the token timeout, or the peer's eviction_timeout if it is shorter.
+ */
+uint32_t peer_suspect_after_ms(const struct qd_state *s, uint32_t id);
+
+/** Return the peer's interval in local ticks, rounded up: the ticks that make one missed update. */
+uint32_t peer_interval_ticks(const struct qd_peer *m, const struct qd_params *p);
+
+/** Return the peer's interval, rounded up to whole local ticks, in milliseconds. */
+static inline uint64_t peer_interval_ms(const struct qd_peer *m, const struct qd_params *p)
+{
+	return (uint64_t)peer_interval_ticks(m, p) * p->timings.interval_ms;
+}
+
+/** Return the peer's heartbeat_timeout as a number of updates. Missing more is a timeout. */
+uint32_t peer_miss_limit(const struct qd_peer *m, const struct qd_params *p);
+
+/** Enforce exactly the configured timings. Call this only if peers can read no others. */
+void enforced_timeouts_reset(struct qd_state *s);
+
+/**
+ * Account for changed parameters: enforce shorter timings now, and keep waiting for longer ones.
+ */
+void enforced_timeouts_reconfigure(struct qd_state *s);
+
+/** Update the enforced timeouts from `b`, the block that was read from this node's own slot. */
+void enforced_timeouts_read_back(struct qd_state *s, const struct qd_block *b);
+
+/**
+ * Recompute the longest interval and heartbeat_timeout of all nodes that may be alive.
+ */
+void longest_timings_update(struct qd_state *s);
+
+/**
+ * Convert a wait such as master_wait to local ticks, rounding up. `cycles` counts intervals of the
+ * slowest node, so that every node gets that many regular cycles. Immediate cycles do not count.
+ */
+uint32_t slowest_cycles_to_ticks(const struct qd_state *s, uint32_t cycles);
+
+/* ---- qdiskd/core/protocol/fence_state.c ---- */
+
+/** Return true if the peer's current incarnation has been evicted. */
+static inline bool peer_evicted(const struct qd_peer *m)
+{
+	return qd_peer_evicted(m);
+}
+
+/** Return true if the peer's current incarnation has been fenced and is known to be stopped. */
+static inline bool peer_fenced(const struct qd_peer *m)
+{
+	return m->fenced && (!m->block_valid || m->fenced_incarnation == m->block.incarnation);
+}
+
+/**
+ * Return true if the peer's current incarnation is fabric-fenced. Shared storage is then safe from
+ * it, but the protocol must assume that it is still running.
+ */
+static inline bool peer_fabric_fenced(const struct qd_peer *m)
+{
+	return m->block_valid && m->fabric_fenced_incarnation &&
+	       m->fabric_fenced_incarnation == m->block.incarnation;
+}
+
+/** Return true if the cluster may have recovered the peer's services because of a fencing operation. */
+static inline bool peer_reported_as_fenced(const struct qd_peer *m)
+{
+	if (m->notice_reports_fencing)
+		return true;
+	return peer_fenced(m) || peer_fabric_fenced(m) || m->survived_fencing;
+}
+
+/**
+ * Record that a peer is off now. Whatever runs there later cannot be counting the local corosync's
+ * previous instance, so it need not be waited for after a restart.
+ */
+static inline void peer_record_off(struct qd_state *s, uint32_t id)
+{
+	qd_guard_observe_power_off(&s->guard, id);
+}
+
+/** Return true if a notice of the peer's eviction is known to have reached the disk. */
+static inline bool eviction_is_published(const struct qd_peer *m)
+{
+	return m->eviction == QD_EVICTION_PUBLISHED || m->eviction == QD_EVICTION_NOTICE_FENCED;
+}
+
+/** Return true if a user has requested that the peer be fenced, by any means. */
+static inline bool fence_is_requested(const struct qd_peer *m)
+{
+	return m->fence_requested;
+}
+
+/**
+ * Record that the node `evictor` has evicted an incarnation of the peer, and mark the peer as down.
+ *
+ * @param wall_s  the time of the eviction, in seconds since 1970
+ */
+void eviction_record(struct qd_peer *m, uint64_t incarnation, uint32_t evictor, uint64_t wall_s);
+
+/**
+ * Record that a notice of that eviction is on the disk. Does nothing if the peer is not evicted.
+ *
+ * @param fenced  true if the notice was read, and proves that the peer has been fenced
+ */
+void eviction_record_notice(struct qd_peer *m, bool fenced);
+
+/** Record a request that qd_fence_check() has allowed. */
+void fence_request_record(struct qd_peer *m);
+
+/** Forget the request, if there is one. An operation in progress continues. */
+void fence_request_drop(struct qd_peer *m);
+
+/** Record the start of an operation. Asserts that the state is QD_FENCE_OP_IDLE. */
+void fence_op_begin(struct qd_peer *m);
+
+/** Stop waiting for the operation in progress, if there is one. A running agent is not stopped. */
+void fence_op_cancel(struct qd_peer *m);
+
+/** Allow another attempt, even if an earlier one found no means of fencing the peer. */
+void fence_op_allow(struct qd_peer *m);
+
+/**
+ * Record a result for the peer's current incarnation, which ends the operation and the request. There
+ * need be neither, because an administrator or fence_qdisk can report a result at any time.
+ */
+void fence_op_end(struct qd_peer *m, enum qd_fence_result result);
+
+/** Return the delay after `attempts` attempts. It doubles with each attempt, up to a maximum. */
+uint64_t fence_pause_ms(uint32_t attempts);
+
+/** Update the eviction and fencing state for a new incarnation, whose first block is `b`. */
+void fence_state_restart(struct qd_peer *m, const struct qd_block *b);
+
+/** Forget that the peer has been fenced or fabric-fenced, because it may have returned unnoticed. */
+void fence_success_forget(struct qd_peer *m);
+
+/**
+ * Revoke the successful fencing of a peer that has written another heartbeat, so that it is fenced
+ * again.
+ */
+void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out);
+
+/** Tell the guard which peers are fenced. Call this when that may have changed. */
+void guard_report_fencing(struct qd_state *s);
+
+/* ---- qdiskd/core/protocol/peer.c ---- */
+
+/**
+ * Update a peer from its slot after a successful read. Any cycle can record a heartbeat, but only a
+ * tick can count a miss. See qdisk-protocol(7), "Peer states".
+ */
+void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
+		 const struct qd_input *in, struct qd_actions *out);
+
+/** Return true if the peer is up and in the state "running", which excludes a master. */
+static inline bool peer_is_running(const struct qd_peer *m)
+{
+	return m->up && m->block.state == QD_STATE_RUN;
+}
+
+/** Return true if the peer is expected to write heartbeats: it is active, and not evicted. */
+static inline bool peer_is_active(const struct qd_peer *m)
+{
+	return m->block_valid && state_is_active(m->block.state) && !peer_evicted(m);
+}
+
+/** Return true if the peer was seen running, and has not shut down. */
+static inline bool heartbeats_expected(const struct qd_peer *m)
+{
+	return m->heartbeat_seen && !m->left_cleanly && state_is_active(m->block.state);
+}
+
+/** Return true if the peer's last daemon has stopped cleanly. CMAN records that as the state "none". */
+static inline bool peer_has_shut_down(const struct qd_peer *m)
+{
+	if (!m->block.has_ext)
+		return m->block.incarnation && m->block.state == QD_STATE_NONE;
+	return m->left_cleanly || (m->block.ext.flags & QD_EXT_LEAVING);
+}
+
+/**
+ * Return true if `b` is an eviction that a CMAN master may have written into the victim's slot.
+ * That is ruled out if the writer is this node, is not configured, or writes extensions.
+ */
+bool evicted_by_cman(const struct qd_state *s, const struct qd_block *b);
+
+/**
+ * Return true if the peer is bidding for master. It need not be up: a node with slow writes can bid
+ * without ever counting as up.
+ */
+static inline bool peer_is_bidding(const struct qd_peer *m)
+{
+	if (m->block.message != QD_MSG_BID || m->block.state != QD_STATE_RUN || !m->block_valid)
+		return false;
+
+	/* The bid counts only while the peer is known to be writing heartbeats. */
+	return m->heartbeat_seen && !m->timed_out && !peer_evicted(m);
+}
+
+/** Return true if the peer is a master whose heartbeats are current and trusted. */
+bool peer_is_live_master(const struct qd_peer *m);
+
+/**
+ * Return true if the peer claims to be master and has not timed out, but is not trusted yet. It
+ * does not prevent an election, but the winner must wait until its fate is clear.
+ */
+bool peer_may_be_master(const struct qd_peer *m);
+
+/* ---- qdiskd/core/protocol/maintenance.c ---- */
+
+/** Start or end a maintenance window at an administrator's request on this node. */
+void maintenance_order(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/**
+ * Adopt the newest maintenance command and the suspensions of fencing from the peers' blocks, and
+ * log the end of a maintenance window.
+ */
+void maintenance_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/** Update the suspension by Pacemaker's settings. Call this at the start of every step. */
+void suspension_apply(struct qd_state *s, const struct qd_input *in);
+
+/** Return the QD_EXT_* flags that publish in->fencing in this node's status block. */
+uint32_t fencing_input_flags(const struct qd_input *in);
+
+/**
+ * Return for how long the peer has been without the quorum disk, for comparison with path_timeout.
+ * The time restarts at the end of a maintenance window or a suspension of fencing.
+ */
+uint64_t time_without_disk_ms(const struct qd_state *s, const struct qd_peer *m, uint64_t now_ms);
+
+/* ---- qdiskd/core/protocol/survivor_lease.c ---- */
+
+/** Return true if this node is the sole survivor, so that its next block takes the lease. */
+bool is_sole_survivor(const struct qd_state *s);
+
+/** Shorten the lease if the block whose write is starting does not renew it. */
+void survivor_write_started(struct qd_state *s, uint64_t now_ms);
+
+/** Renew the lease after a successful write, if the block carried the lease flag. */
+void survivor_write_completed(struct qd_state *s, uint64_t write_start_ms);
+
+/**
+ * Return true if this node's lease is valid, so that withdraw_timeout and heartbeat_timeout do not
+ * apply.
+ */
+bool survivor_lease_valid(const struct qd_state *s, uint64_t now_ms);
+
+/** Return true if the vote must be cast in this step on the strength of the lease alone. */
+bool survivor_votes(const struct qd_state *s, const struct qd_input *in);
+
+/* ---- qdiskd/core/protocol/outage.c ---- */
+
+/** Process the return of peers that corosync reports. Call this before copying `cs` to `s->cs`. */
+void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs);
+
+/** Enter or leave outage mode. Call this in every step. */
+void outage_step(struct qd_state *s, struct qd_actions *out);
+
+/**
+ * Return true if this node is ready for outage mode, and has been without the disk for so long that
+ * the disk cannot give it the vote.
+ */
+bool disk_is_lost(const struct qd_state *s);
+
+/** Return true if outage mode lets this node cast the vote, whatever the disk and the master say. */
+bool outage_votes(const struct qd_state *s, uint64_t now_ms);
+
+/** Return true if the running nodes outside `members` would keep that partition from voting. */
+bool outage_bars_partition(const struct qd_state *s, qd_mask members);
+
+/* ---- qdiskd/core/protocol/race_order.c ---- */
+
+/** Record the times from which the order of a pair follows. Call this in every step. */
+void race_order_update(struct qd_state *s, uint64_t now_ms);
+
+/** Return the first time from `from_ms` on at which one of a pair may fence without the disk. */
+uint64_t race_chance_ms(const struct qd_state *s, uint64_t from_ms);
+
+/**
+ * Return true if one of a pair must wait for its round although it has the disk. It could not fence
+ * when its peer fell silent, so that peer may be fencing it now.
+ */
+bool race_holds_back(const struct qd_state *s, uint64_t now_ms);
+
+/**
+ * Return true if this node has the disk but must not fence yet. Either it must wait for its round, or the
+ * nodes that block its vote may be a majority that has only lost the disk, and gets the time to fence first.
+ */
+bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms);
+
+/** Return QD_EXT_OUTAGE_MODE if this node's next block is to announce outage mode, and otherwise 0. */
+uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in);
+
+/* ---- qdiskd/core/protocol/liveness.c ---- */
+
+/** Record a successful heartbeat whose write started at `at_ms`. */
+void liveness_record_write(struct qd_state *s, uint64_t at_ms);
+
+/** Confirm the last heartbeat: a later read has found the expected disk behind the path. */
+void liveness_confirm_write(struct qd_state *s);
+
+/**
+ * Discard heartbeats that no read has confirmed. Call this after a label mismatch, because they may
+ * have been written to the wrong disk.
+ */
+void liveness_discard_unconfirmed(struct qd_state *s);
+
+/** Return the time until which no peer can have declared this node dead. */
+uint64_t safe_from_eviction_until_ms(const struct qd_state *s);
+
+/**
+ * Request self-fencing if it is due, or the kill of the local corosync that takes its place. See
+ * qdisk-protocol(7), "Self-fencing".
+ */
+void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/**
+ * Return the heartbeat age at which a node with these timings reports a disk failure to its peers:
+ * a quarter of eviction_timeout or 3.5 intervals, whichever is longer.
+ */
+uint64_t disk_failure_report_delay_ms(uint32_t eviction_timeout_ms, uint32_t interval_ms);
+
+/** Update the disk outage state and the liveness message, and send the message if it changed. */
+void liveness_send(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/**
+ * Postpone self-fencing with QD_SELF_FENCE_QUORATE, so that a change of the quorum or the timings
+ * does not trigger it by itself. Call this before the new values apply.
+ */
+void self_fence_postpone(struct qd_state *s, uint64_t now_ms);
+
+/** Pet the watchdog if one is configured, a pet is due, and this node may keep running. */
+void liveness_pet_watchdog(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/failure_detector.c ---- */
+
+/**
+ * Return true if the peer is a member here, but has recorded a newer membership without this node. The
+ * local corosync has then not caught up with a partition yet.
+ */
+bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id);
+
+/**
+ * Record the signs of life that corosync provides for its members.
+ *
+ * @param forming true if a membership was forming at any time since the previous step
+ */
+void signs_of_life_update(struct qd_state *s, bool forming, uint64_t now_ms);
+
+/**
+ * Return true if the peer's slot has been unreadable for its heartbeat_timeout, it is not a member,
+ * and no running peer sees it.
+ */
+bool peer_unreadable_and_absent(const struct qd_state *s, uint32_t id);
+
+/** Return true if the peer has been declared dead, is still silent, and is no longer a member. */
+bool peer_is_dead_and_dropped(const struct qd_state *s, uint32_t id);
+
+/**
+ * Decide for each peer whether it is dead. Call this at ticks, and in every cycle of a sync phase.
+ * See qdisk-protocol(7), "Failure detection".
+ */
+void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/split_disk.c ---- */
+
+/** Update the set of peers that write to another copy of the quorum disk. Call this at ticks. */
+void split_disk_update(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/startup_wait.c ---- */
+
+/** Find the newest record of a quorate membership in the slots of `in`, and choose this node's. */
+void last_quorate_update(struct qd_state *s, const struct qd_input *in);
+
+/** Recompute qd_state.starting.awaited. Call this whenever the peers or corosync's state change. */
+void startup_wait_update(struct qd_state *s, const struct qd_input *in);
+
+/* ---- qdiskd/core/protocol/stale_view.c ---- */
+
+/** Return the members of the reported view that are up and record a membership without this node. */
+qd_mask departed_members(const struct qd_state *s);
+
+/**
+ * Request that the local corosync be killed if it has kept reporting a quorate view for
+ * vote_lifetime after members of that view took over without this node. Call this in each cycle,
+ * after the peers and the master have been updated.
+ */
+void stale_view_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/partition.c ---- */
+
+/**
+ * Track stalls and partitions, and let a master decide whether to step down. Call this in each
+ * cycle, before elect_step().
+ */
+void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Return the separated nodes whose partition runs Pacemaker or has passed the turn on. */
+qd_mask partition_rivals(const struct qd_state *s);
+
+/**
+ * Choose the partition that gets the next turn at fencing if that of this master ends.
+ *
+ * @param candidates  the separated nodes that this partition has not fenced
+ * @param freezes     whether this partition's services survive a loss of quorum
+ * @return a node of that partition; 0 if this partition keeps quorum
+ */
+uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool freezes);
+
+/**
+ * Return the running node in whose favor the last master has stepped down, or 0 if there is none.
+ */
+uint32_t partition_successor(const struct qd_state *s);
+
+/**
+ * Return true if this node is that successor, and may bid without waiting for its new membership
+ * because the members that have not departed are a majority. With one broken link, that membership
+ * can take so long that the former master would otherwise be elected again.
+ */
+bool partition_bids_early(const struct qd_state *s);
+
+/* ---- qdiskd/core/protocol/turn.c ---- */
+
+/**
+ * End the turn of a master that has not fenced the separated nodes in time. Call this in each cycle,
+ * between partition_step() and elect_step().
+ */
+void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/election.c ---- */
+
+/**
+ * Count the live masters, including this node, and log changes. `s->master` becomes the master's ID
+ * if there is exactly one, and 0 otherwise.
+ */
+void masters_find(struct qd_state *s, struct qd_actions *out);
+
+/** Run the election for one cycle, after the peers have been updated. */
+void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Drop this node's bid and ack without logging. This does not withdraw the vote. */
+void drop_bid_and_ack(struct qd_state *s);
+
+/** Reset the election state for a new incarnation. */
+void elect_reset(struct qd_state *s);
+
+/** Return true if this node's bid has won, but a peer still holds it back. */
+bool elect_won_but_held(const struct qd_state *s);
+
+/**
+ * Return true if the guard refuses a new grant because of this peer: its voting mark conflicts, it
+ * may be voting in outage mode, or it may still count a member of this partition from before that
+ * member's corosync restarted.
+ */
+bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
+/**
+ * Return true if the peer keeps this node from becoming master, because of its voting mark, because
+ * it may still be master, or because it may still count a member of this partition from before that
+ * member's corosync restarted.
+ */
+bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
+/**
+ * Return true if an immediate read could end the wait for a possible master that holds back this
+ * node's bid. If that time is still to come, schedule a wake-up for it.
+ */
+bool elect_read_due(struct qd_state *s, uint64_t now_ms);
+
+/* ---- qdiskd/core/protocol/rank.c ---- */
+
+/** Adopt the heuristics' score from the input, and determine whether it is sufficient. */
+void score_apply(struct qd_state *s, const struct qd_input *in);
+
+/**
+ * Return true if this node has completed its startup cycles, but must keep initializing because it
+ * and a recently active peer disagree about which nodes exist.
+ */
+bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms);
+
+/** Update the ranks, and let this node start running or step down. Call this in each cycle. */
+void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/**
+ * With reboot="1", self-fence if this node has stepped down because of its score and a healthy
+ * master has taken over. See qdisk-protocol(7), "Score".
+ *
+ * @return true if self-fencing was requested
+ */
+bool score_reboot_check(struct qd_state *s, uint64_t now_ms, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/vote.c ---- */
+
+/** Return true if this node intends to cast the vote, so that its block must ask for a grant. */
+bool vote_wanted(const struct qd_state *s, uint64_t now_ms);
+
+/** Decide on the vote, and request it from the guard. Call this in every step. */
+void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/**
+ * Return how long corosync may be unresponsive while the voting mark is set before it is killed:
+ * the longer of heartbeat_timeout and the token timeout.
+ */
+uint64_t stall_limit_ms(const struct qd_state *s);
+
+/* ---- qdiskd/core/protocol/fence_decision.c ---- */
+
+/** Whether this node may fence one peer. */
+struct fence_decision {
+	enum qd_fence_reason reason; /* why it may start now; QD_FENCE_REASON_NONE is a refusal */
+	/* QD_FENCE_STATUS_ALLOWED if this node may serve a request, and otherwise why it may not. */
+	enum qd_fence_status request;
+	/* QD_FENCE_REASON_RACE applies as soon as the peer's fence device has answered and this node's
+	 * round has come. */
+	bool races;
+};
+
+/**
+ * Decide whether this node may fence a peer. A reason other than a request or a race rests on the last
+ * read of the disk, so act on it only in the step that has processed that read.
+ */
+struct fence_decision fence_decide(const struct qd_state *s, uint32_t id, uint64_t now_ms);
+
+/* ---- qdiskd/core/protocol/fence.c ---- */
+
+/** Start, cancel or advance the fencing of one peer. Call this after a successful read. */
+void fence_peer_step(struct qd_state *s, uint32_t id, const struct qd_input *in,
+		     struct qd_actions *out);
+
+/** Start to fence a peer if fence_decide() gives a reason. No other function starts an operation. */
+void fence_if_allowed(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out);
+
+/** Process the result of a fencing operation. Results for nodes that are not peers are ignored. */
+void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/**
+ * Accept a fencing request if qd_fence_check() allows it. The operation starts at the next tick.
+ */
+void fence_requested(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/outage_fence.c ---- */
+
+/** Fence peers without the disk. Call this in every step, after outage_step(). */
+void outage_fence_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/eviction.c ---- */
+
+/** Evict, kill and fence peers as necessary. Between ticks, only dropped peers are handled. */
+void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Return the peers whose eviction notices this node's next block must publish. */
+qd_mask notices_to_publish(const struct qd_state *s);
+
+/** Record that the notices in this node's last block have reached the disk. */
+void notices_written(struct qd_state *s);
+
+/* ---- qdiskd/core/protocol/shutdown.c ---- */
+
+/** Begin a clean shutdown. Repeated requests are ignored. */
+void stop_begin(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Advance a shutdown in progress. Call this in every step, after vote_step(). */
+void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/* ---- qdiskd/core/protocol/own_slot.c ---- */
+
+/** The result of checking this node's own slot. */
+enum own {
+	OWN_OK, /* continue the cycle; if the slot is unreadable, the write is no heartbeat */
+	OWN_STALE_READ, /* stale read: write this node's block, and ignore everything that was read */
+	OWN_EVICTED,	/* this node has been evicted: write nothing, and begin a new incarnation */
+	OWN_TERMINATE, /* self-fencing or an exit was requested: write nothing */
+};
+
+/**
+ * Check this node's slot in a successful read. Every write must be preceded by this check. See
+ * qdisk-protocol(7), "Local slot".
+ */
+enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+/** Reset the state of this node's slot for a new incarnation. */
+void own_slot_reset(struct qd_state *s);
+
+/** Build this node's status block and request its write, unless the shutdown record is final. */
+void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out);
+
+#endif

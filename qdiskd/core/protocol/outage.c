@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Outage mode: how the cluster decides without the quorum disk.
+ *
+ * In a pair, fencing is the second arbiter: a node may vote without the disk once it has stopped its
+ * peer. In a larger cluster, a majority of the nodes may. The vote guard enforces those rules
+ * (qdiskd/core/guard/outage.c), so safety depends on nothing in this file. It decides when this node
+ * announces outage mode, and when it casts the vote on that basis. qdiskd/core/protocol/race_order.c decides
+ * which node of a pair fences first. See qdisk-protocol(7), "Outage mode". */
+#include "internal.h"
+
+static bool is_pair(const struct qd_state *s)
+{
+	return qd_count(s->params.nodes) == 2;
+}
+
+static bool is_majority(const struct qd_state *s, qd_mask side)
+{
+	return qd_is_majority(side, s->params.nodes);
+}
+
+qd_mask qd_outage_blockers(const struct qd_state *s)
+{
+	return qd_guard_outage_blockers(&s->guard, &s->params);
+}
+
+bool qd_outage_mode_possible(const struct qd_state *s)
+{
+	return qd_guard_outage_ready(&s->guard, &s->params);
+}
+
+bool qd_runs_without_disk(const struct qd_state *s)
+{
+	return s->liveness.msg.disk_failed && qd_outage_mode_possible(s);
+}
+
+bool qd_in_outage_mode(const struct qd_state *s)
+{
+	return s->outage.active;
+}
+
+/* ---- The announcement ---- */
+
+/* Decide whether a node of a larger cluster announces outage mode.
+ *
+ * The flag keeps every minority from voting until this node has been fenced. A node therefore sets it
+ * only under a grant, so that it cannot stop a partition that is quorate. A node outside a majority
+ * keeps it only while a majority of flagged nodes may exist. Otherwise the last two nodes would block
+ * each other in a partition, which the disk can decide. */
+static bool announces_majority(const struct qd_state *s, const struct qd_input *in)
+{
+	const qd_mask members = s->cs.members, one_less = members & (members - 1);
+
+	if (!cs_usable(&s->cs))
+		return s->guard.outage.announced;
+	if (!is_majority(s, members))
+		return s->guard.outage.announced && is_majority(s, qd_outage_blockers(s));
+	if (!qd_guard_granted(&s->guard, in->now_ms))
+		return s->guard.outage.announced;
+
+	if (in->fencing.freezes || !is_majority(s, ~one_less))
+		return true;
+
+	/* The next failure would leave a minority, which has no quorum until it has fenced the node, and
+	 * Pacemaker would stop the services meanwhile. So clear the flag once the vote does not need it. */
+	return s->guard.outage.announced && s->vote.reason != QD_REASON_IN_QUORATE_SET;
+}
+
+/* The shutdown record of one of a pair keeps the flag, because its next daemon may start without the
+ * disk. */
+uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in)
+{
+	if (is_pair(s) || (!s->stop.leaving && announces_majority(s, in)))
+		return QD_EXT_OUTAGE_MODE;
+	return 0;
+}
+
+/* ---- The vote ---- */
+
+bool outage_votes(const struct qd_state *s, uint64_t now_ms)
+{
+	if (!qd_guard_outage_grant(&s->guard, &s->params))
+		return false;
+	if (s->stop.wanted || s->params.vote_disabled || s->starting.awaited)
+		return false;
+
+	/* The guard would refuse the cast in the remaining cases. */
+	if (s->cs.other_disk || s->split_disk_peers || qd_outage_blockers(s))
+		return false;
+	return !qd_guard_quorum_mismatch(&s->guard, &s->params) &&
+	       !qd_guard_restart_blocker(&s->guard, &s->params, now_ms);
+}
+
+bool outage_bars_partition(const struct qd_state *s, qd_mask members)
+{
+	const qd_mask running = s->up | qd_bit(s->params.node_id);
+
+	return qd_outage_mode_possible(s) && is_majority(s, running & ~members);
+}
+
+/* ---- Fencing ---- */
+
+/* A node on a slow disk may report a failure in every cycle, and still has heartbeats. */
+bool disk_is_lost(const struct qd_state *s)
+{
+	return qd_runs_without_disk(s) && (s->self.heartbeat_lapsed || !s->self.has_heartbeat);
+}
+
+bool qd_needs_first_hand_news(const struct qd_state *s, uint32_t id)
+{
+	if (!is_pair(s) || !qd_has(peers(s) & ~s->cs.members, id))
+		return false;
+	if (qd_has(qd_outage_blockers(s), id))
+		return true;
+	return disk_is_lost(s) && !qd_has(s->guard.outage.stopped, id);
+}
+
+/* ---- At each step ---- */
+
+void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
+{
+	/* The two nodes could otherwise disagree about who goes first in the next race. */
+	for_each_node (id, cs->daemons_since_join & ~s->cs.daemons_since_join & peers(s))
+		qd_guard_forget_stop(&s->guard, id);
+
+	/* Without the disk, only a new membership shows that a fenced node is running again. */
+	if (!qd_runs_without_disk(s) || qd_ring_id_equal(cs->ring, s->cs.ring))
+		return;
+	for_each_node (id, cs->members & peers(s)) {
+		struct qd_peer *m = peer_mut(s, id);
+
+		s->outage.rejoined |= qd_bit(id) & ~s->cs.members;
+		fence_success_forget(m);
+		m->fence_next_ms = m->fence_attempts = 0;
+	}
+}
+
+/* Enter outage mode when this partition is quorate although none of its daemons has the disk. Leave it
+ * when one of them has. The reports of a failed disk are repeated in each membership, so their absence
+ * alone ends nothing. */
+static void mode_update(struct qd_state *s, struct qd_actions *out)
+{
+	const struct qd_corosync *cs = &s->cs;
+	const qd_mask daemons = cs->members & cs->daemons & peers(s);
+	const bool was_active = s->outage.active;
+
+	if (!qd_runs_without_disk(s) || (cs->heard & ~cs->disk_failed & peers(s)))
+		s->outage.active = false;
+	else if (disk_is_lost(s) && cs->quorate && !cs->syncing && !(daemons & ~cs->disk_failed))
+		s->outage.active = true;
+	if (s->outage.active != was_active)
+		logmsg_add(out, was_active ? QD_LOGMSG_OUTAGE_OVER : QD_LOGMSG_OUTAGE,
+			   s->params.node_id, 0, 0);
+}
+
+/* A starting node has not had the time to be released, so its wait is not worth a message. The
+ * startup wait has a message of its own. */
+static void blockers_log(struct qd_state *s, struct qd_actions *out)
+{
+	const bool starting = s->role == QD_STATE_INIT && !disk_is_lost(s);
+	const qd_mask blockers = starting || s->starting.awaited ? 0 : qd_outage_blockers(s);
+
+	for_each_node (id, blockers & ~s->outage.logged)
+		logmsg_add(out, QD_LOGMSG_OUTAGE_WAITS, id, 0, 0);
+	s->outage.logged = blockers;
+}
+
+void outage_step(struct qd_state *s, struct qd_actions *out)
+{
+	mode_update(s, out);
+	blockers_log(s, out);
+}

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Limit the time for which the winner of a network partition may try to fence the other nodes.
+ *
+ * The ranking in qdiskd/core/protocol/partition.c can be wrong, for example if a node may query a fence
+ * device but not switch it. The winner therefore only has a turn, which ends in three steps:
+ *   1. After QD_TURN_MS, its partition withdraws the vote. Without quorum, neither the daemon nor
+ *      Pacemaker starts another operation.
+ *   2. The master keeps its role until the pending operations have ended, because they cannot be
+ *      canceled. No other partition can get the vote meanwhile, so two sides never fence each other.
+ *   3. The master names a successor and steps down.
+ *
+ * If a pending operation succeeds in step 2, the partition casts the vote again. Like the ranking,
+ * this file only affects who is elected. See qdisk-protocol(7), "If fencing fails". */
+#include "internal.h"
+
+/* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */
+#define LAST_REQUEST_MS 1000u
+
+/* Return the separated nodes that ought to be fenced. The daemon does not fence a running node on
+ * its own initiative, so without Pacemaker these are only the nodes for which a request has failed. */
+static qd_mask unfenced_nodes(const struct qd_state *s, const struct qd_input *in)
+{
+	qd_mask nodes = in->probe.progress.unfenced;
+
+	if (qd_fencing_suspended(s, in->now_ms))
+		return 0;
+	if (in->fencing.pacemaker == QD_PACEMAKER_ABSENT) {
+		nodes |= s->turn.failed;
+
+		/* A single node without Pacemaker is only in the way of a partition that has it. If
+		 * the node's Pacemaker ran when the network failed, it may have fenced already. */
+		if (s->cs.members == qd_bit(s->params.node_id) &&
+		    !(s->partition.results & QD_EXT_ACTIVE))
+			nodes |= partition_rivals(s);
+	}
+	return nodes & s->partition.separated;
+}
+
+static bool daemon_is_fencing(const struct qd_state *s)
+{
+	for_each_node (id, s->partition.separated) {
+		if (qd_peer_being_fenced(peer_of(s, id)))
+			return true;
+	}
+	return false;
+}
+
+/* Return true if Pacemaker has no operation left that it began before `since_ms`. */
+static bool pacemaker_is_done(const struct qd_input *in, uint64_t since_ms)
+{
+	const struct qd_fence_progress *progress = &in->probe.progress;
+
+	return progress->idle_ms >= since_ms || in->now_ms >= since_ms + progress->limit_ms;
+}
+
+/* Return true if the partition must withdraw the vote. If the loss of quorum would do harm,
+ * Pacemaker's first operation may finish, because its device may only be slow. */
+static bool time_is_up(const struct qd_state *s, const struct qd_input *in)
+{
+	const struct qd_fence_progress *progress = &in->probe.progress;
+	const uint64_t end_ms = s->turn.since_ms + QD_TURN_MS;
+
+	if (in->now_ms < end_ms)
+		return false;
+	return progress->freezes || progress->has_failed || pacemaker_is_done(in, end_ms);
+}
+
+/* Return true if the Pacemaker of some member may still have quorum. */
+static bool may_be_quorate(const struct qd_state *s)
+{
+	for_each_node (id, s->cs.members & s->up & peers(s)) {
+		if (peer_of(s, id)->block.ext.flags & QD_EXT_VOTING)
+			return true;
+	}
+	return s->cs.quorate;
+}
+
+/* Name the successor once this partition can no longer fence it. */
+static void turn_pass(struct qd_state *s, uint32_t successor, const struct qd_input *in,
+		      struct qd_actions *out)
+{
+	if (may_be_quorate(s)) {
+		s->turn.inquorate_ms = 0;
+		return;
+	}
+	if (!s->turn.inquorate_ms)
+		s->turn.inquorate_ms = in->now_ms;
+	if (!pacemaker_is_done(in, s->turn.inquorate_ms + LAST_REQUEST_MS))
+		return;
+	s->partition.successor = successor;
+	s->partition.had_turn = true;
+	s->partition.results |= QD_EXT_FENCING_FAILS;
+	logmsg_add(out, QD_LOGMSG_TURN_PASSED, successor, 0, 0);
+}
+
+void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	struct qd_turn *turn = &s->turn;
+	qd_mask unfenced;
+	uint32_t successor;
+
+	if (s->role != QD_STATE_MASTER || s->partition.successor) {
+		*turn = (struct qd_turn){ 0 };
+		return;
+	}
+	turn->failed &= s->partition.separated;
+	unfenced = unfenced_nodes(s, in);
+	if (!unfenced) {
+		*turn = (struct qd_turn){ .failed = turn->failed };
+		return;
+	}
+	if (!turn->since_ms)
+		turn->since_ms = in->now_ms;
+
+	/* The daemon's own operation always runs to its end. It starts no other one in between. */
+	if (daemon_is_fencing(s) || !(turn->over || time_is_up(s, in)))
+		return;
+	successor = partition_next_turn(s, unfenced, in->probe.progress.freezes);
+	if (successor && !turn->over)
+		logmsg_add(out, QD_LOGMSG_TURN_OVER, successor, in->now_ms - turn->since_ms, 0);
+	turn->over = successor != 0;
+	if (turn->over)
+		turn_pass(s, successor, in, out);
+	else
+		turn->inquorate_ms = 0;
+}

@@ -1,0 +1,265 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Run one fence agent, and determine from its metadata what it does and how long it may take. */
+#include "session.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "io/config/agent_args.h"
+#include "io/config/config.h"
+#include "io/system/libexec.h"
+
+#define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
+#define METADATA_TIMEOUT_MS 20000u
+
+#define POWER_PLUGINS "external/ec2 external/ipmi external/libvirt external/vcenter"
+
+/* Exit statuses of the fence agent API, and the shell's for a program that it cannot find. */
+enum { AGENT_SUCCESS = 0, AGENT_STATUS_OFF = 2, AGENT_NOT_FOUND = 127 };
+
+/* Start the agent through the QDISK_AGENT script. `what` has the agent as its first argument. */
+static void agent_start(struct fence_session *s, struct runner_job *command,
+			struct runner_command what)
+{
+	char program[QD_PATH_LEN], victim[QD_NODE_NAME_LEN + 16], id[32];
+	const char *const env[] = { victim, id, NULL };
+
+	(void)snprintf(victim, sizeof(victim), "QDISK_VICTIM=%s", s->task.name);
+	(void)snprintf(id, sizeof(id), "QDISK_VICTIM_ID=%u", s->task.node_id);
+	what.env = env;
+	what.agent = libexec_path(QDISK_AGENT, program) ? program : NULL;
+	runner_job_start(&s->runner, command, what);
+}
+
+/* ---- Metadata ---- */
+
+const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s, const char *agent)
+{
+	struct runner_job command = { .output_max = METADATA_MAX };
+
+	if (strcmp(s->metadata_agent, agent) == 0)
+		return &s->metadata;
+	(void)snprintf(s->metadata_agent, sizeof(s->metadata_agent), "%s", agent);
+	memset(&s->metadata, 0, sizeof(s->metadata));
+	command.output = malloc(METADATA_MAX);
+	if (!command.output)
+		return &s->metadata;
+	agent_start(s, &command, (struct runner_command){ .args = { agent, "-o", "metadata" } });
+	s->metadata_status = runner_job_finish(&s->runner, &command, METADATA_TIMEOUT_MS);
+	/* If the output is not valid metadata, the structure stays empty. */
+	(void)clusterconf_agent(command.output, command.output_size, &s->metadata);
+	free(command.output);
+	return &s->metadata;
+}
+
+bool fence_agent_missing(struct fence_session *s, const char *agent)
+{
+	(void)fence_agent_metadata(s, agent); /* only the exit status matters */
+	return s->metadata_status == AGENT_NOT_FOUND;
+}
+
+/* Return the agent's name without its directory. */
+static const char *base_name(const char *agent)
+{
+	const char *slash = strrchr(agent, '/');
+
+	return slash ? slash + 1 : agent;
+}
+
+static bool is_named(const char *agent, const char *names)
+{
+	return qd_text_is_one_of(base_name(agent), strlen(base_name(agent)), names);
+}
+
+/* The two names are listed so that a failure to read the metadata cannot skip the key check. */
+bool fence_agent_uses_keys(struct fence_session *s, const char *agent)
+{
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+
+	return (metadata->fabric_fencing && metadata->on_target) || is_named(agent, QD_KEY_AGENTS);
+}
+
+enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent, const char *args)
+{
+	const struct clusterconf_agent *metadata;
+	char value[CLUSTERCONF_WORD_LEN];
+
+	/* Linux-HA plugins cannot be asked what they do, but these are known to control the power. */
+	if (qd_text_is_one_of(agent, strlen(agent), POWER_PLUGINS))
+		return FENCE_EFFECT_POWER;
+	metadata = fence_agent_metadata(s, agent);
+
+	/* These agents claim to reboot, but their success says nothing about the node. */
+	if (strncmp(base_name(agent), "fence_heuristics_", strlen("fence_heuristics_")) == 0 ||
+	    is_named(agent, "fence_evacuate"))
+		return FENCE_EFFECT_NONE;
+
+	/* The node keeps running if the agent needs unfencing, or with fence_azure_arm's
+	 * network_fencing. */
+	if (metadata->fabric_fencing || fence_agent_uses_keys(s, agent))
+		return FENCE_EFFECT_STORAGE;
+	if (agent_args_get(args, "network_fencing network-fencing", value, sizeof(value)) &&
+	    !qd_text_is_one_of(value, strlen(value), "0 no off false"))
+		return FENCE_EFFECT_STORAGE;
+
+	/* A power agent can reboot the node and can report whether it is on. */
+	if (metadata->has_reboot && metadata->has_status)
+		return FENCE_EFFECT_POWER;
+
+	/* These stop the node, or prove that its kernel has crashed, but have no status action. */
+	if (is_named(agent, "fence_kdump fence_ovh fence_rcd_serial fence_watchdog"))
+		return FENCE_EFFECT_POWER;
+	return FENCE_EFFECT_UNKNOWN;
+}
+
+/* ---- Timeouts ---- */
+
+/* Convert the value of one parameter to the milliseconds that it can add to a reboot. A timeout or
+ * a pause can occur twice, for "off" and for "on". `name` has `size` bytes. */
+static uint64_t parameter_ms(const char *name, size_t size, const char *value)
+{
+	const size_t suffix = strlen("timeout");
+	uint64_t ms = 1000 * (uint64_t)MIN(strtoul(value, NULL, 10), QD_MS_MAX);
+
+	if (qd_text_is_one_of(name, size, "delay"))
+		return ms;
+	if (qd_text_is_one_of(name, size, "disable_timeout disable-timeout"))
+		return 0;
+	if (qd_text_is_one_of(name, size, "power_wait power-wait"))
+		return 2 * ms;
+	return size >= suffix && strncmp(name + size - suffix, "timeout", suffix) == 0 ? 2 * ms : 0;
+}
+
+uint64_t fence_agent_timeout_ms(struct fence_session *s, const char *agent, const char *args)
+{
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+	uint64_t sum_ms = s->task.base_timeout_ms;
+	char value[CLUSTERCONF_WORD_LEN];
+
+	for (const char *line = args; *line; line = agent_args_next(line)) {
+		size_t size = strcspn(line, "=\n");
+
+		if (line[size] == '=')
+			sum_ms += parameter_ms(line, size, line + size + 1);
+	}
+	for (unsigned i = 0; i < metadata->count; i++) {
+		const struct clusterconf_parameter *p = &metadata->parameter[i];
+
+		if (!p->deprecated && !agent_args_get(args, p->name, value, sizeof(value)))
+			sum_ms += parameter_ms(p->name, strlen(p->name), p->value);
+	}
+	return MIN(sum_ms, QD_MS_MAX);
+}
+
+/* ---- Running an agent ---- */
+
+/* Return a copy of `args` without the lines that have one of `keys`, followed by "KEY=VALUE". The
+ * caller frees it. Return NULL if there is no memory. */
+static char *args_replace(const char *args, const char *keys, const char *key, const char *value)
+{
+	size_t size = strlen(args) + strlen(key) + strlen(value) + sizeof("\n=\n"), used = 0;
+	char *text = malloc(size);
+
+	if (!text)
+		return NULL;
+	for (const char *line = args; *line; line = agent_args_next(line)) {
+		if (!agent_args_key_is(line, keys))
+			used += (size_t)snprintf(text + used, size - used, "%.*s\n",
+						 (int)strcspn(line, "\n"), line);
+	}
+	(void)snprintf(text + used, size - used, "%s=%s\n", key, value);
+	return text;
+}
+
+int fence_agent_run(struct fence_session *s, const char *agent, const char *args,
+		    const char *action, struct runner_job *command)
+{
+	/* A delay only staggers fencing, so it is dropped for every other action. */
+	const char *keys =
+		action && strcmp(action, "off") == 0 ? "action option" : "action option delay";
+	char *replaced = action ? args_replace(args, keys, "action", action) : NULL;
+	const struct cib *cib;
+	uint64_t limit_ms;
+
+	*command = (struct runner_job){ .result = { .end = RUNNER_LOST, .output = "" } };
+	if (action && !replaced)
+		return -1;
+	agent_start(
+		s, command,
+		(struct runner_command){ .args = { agent }, .input = action ? replaced : args });
+	free(replaced);
+
+	/* The metadata and the CIB are read while the agent runs, so that they do not delay it. */
+	limit_ms = fence_agent_timeout_ms(s, agent, args);
+	cib = runner_job_wait(&s->runner, command, limit_ms) ? NULL : fence_session_cib(s);
+	if (cib)
+		limit_ms = MAX(limit_ms, cib->timeout_ms);
+	return runner_job_finish(&s->runner, command, limit_ms);
+}
+
+static enum fence_status status_run(struct fence_session *s, const char *agent, const char *args,
+				    char ret_error[RUNNER_TAIL + 1])
+{
+	const bool has_status = fence_agent_metadata(s, agent)->has_status;
+	struct runner_job command;
+	int code = fence_agent_run(s, agent, args, has_status ? "status" : "monitor", &command);
+
+	if (code == AGENT_SUCCESS)
+		return has_status ? FENCE_STATUS_ON : FENCE_STATUS_REACHABLE;
+	if (code == AGENT_STATUS_OFF && has_status)
+		return FENCE_STATUS_OFF;
+	fence_failure_describe(&command.result, ret_error, RUNNER_TAIL + 1);
+	fence_log_output(s, agent, args, &command.result);
+	return FENCE_STATUS_FAILED;
+}
+
+/* fence_scsi and fence_mpath report "on" if the key is registered on any of their disks. A key that
+ * is lost on one disk is therefore found only by asking for each disk separately. */
+static enum fence_status status_run_per_disk(struct fence_session *s, const char *agent,
+					     const char *args, char *disks,
+					     char ret_error[RUNNER_TAIL + 1])
+{
+	enum fence_status status = FENCE_STATUS_ON;
+	const char *disk;
+
+	while (status == FENCE_STATUS_ON && (disk = strsep(&disks, ", "))) {
+		char *one_disk;
+
+		if (!disk[0])
+			continue;
+		one_disk = args_replace(args, "devices", "devices", disk);
+		status = one_disk ? status_run(s, agent, one_disk, ret_error) : FENCE_STATUS_FAILED;
+		free(one_disk);
+	}
+	return status;
+}
+
+enum fence_status fence_agent_status(struct fence_session *s, const char *agent, const char *args,
+				     char ret_error[RUNNER_TAIL + 1])
+{
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+	char disks[QD_FENCE_ARGS_MAX];
+
+	ret_error[0] = '\0';
+	if (fence_agent_missing(s, agent)) {
+		(void)snprintf(ret_error, RUNNER_TAIL + 1, "the agent is not installed");
+		return FENCE_STATUS_FAILED;
+	}
+
+	if (s->metadata_status < 0 && !metadata->has_status && !metadata->has_monitor) {
+		(void)snprintf(ret_error, RUNNER_TAIL + 1,
+			       "the agent hung or crashed when it was asked for its metadata");
+		return FENCE_STATUS_FAILED;
+	}
+
+	/* An agent that does not list either action may ignore the action and fence the node. */
+	if (!metadata->has_status && !metadata->has_monitor)
+		return FENCE_STATUS_UNSUPPORTED;
+
+	(void)agent_args_get(args, "devices", disks, sizeof(disks));
+	if (disks[strspn(disks, ", ")] && fence_agent_uses_keys(s, agent))
+		return status_run_per_disk(s, agent, args, disks, ret_error);
+	return status_run(s, agent, args, ret_error);
+}

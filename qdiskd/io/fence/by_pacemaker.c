@@ -1,0 +1,322 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Have Pacemaker fence a node, and decide what its success proves.
+ *
+ * A node is fenced only once, so a pending operation is waited for. The daemon hears its result
+ * (daemon/fence_news.h), and ends a task that waits as soon as the node is fenced.
+ *
+ * A second request would not do in place of that wait: the fencer merges two requests
+ * only if their actions are equal, and it turns a reboot through several devices into "off" and
+ * "on". See qdisk-protocol(7), "Fencing". */
+#include "session.h"
+
+#include <string.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "io/pacemaker/tools.h"
+#include "io/system/clock.h"
+
+/* Before the daemon's own methods, a fencer that hangs must not delay the fencing for long. */
+#define HISTORY_TIMEOUT_MS 1500u
+
+/* The pause between two reads of the history while an operation is pending. */
+#define PENDING_POLL_MS 200
+
+/* How long the daemon may take to hear the result of an operation that has ended. */
+#define NEWS_WAIT_MS 1000
+
+/* How long Pacemaker's controller may take to request a fencing itself. It has to elect a DC, and
+ * sleeps for a second, sometimes twice, before it runs the scheduler. */
+#define CONTROLLER_WAIT_MS 3000u
+
+/* ---- What Pacemaker's success proves ---- */
+
+/* A fence_qdisk device stands for the node's methods in cluster.conf. */
+static bool own_methods_cut_power(struct fence_session *s)
+{
+	const struct qd_config *config = s->task.config;
+	const struct qd_config_node *node = qd_config_node_of(config, s->task.node_id);
+
+	for (uint32_t m = 0; node && m < node->method_count; m++) {
+		bool power = false;
+
+		for (uint32_t d = 0; d < node->method[m].device_count && !power; d++) {
+			const struct qd_fence_device *device = &node->method[m].device[d];
+
+			power = fence_agent_effect(s, qd_config_text(config, device->agent),
+						   qd_config_text(config, device->args)) ==
+				FENCE_EFFECT_POWER;
+		}
+		if (!power)
+			return false;
+	}
+	return true;
+}
+
+static enum fence_effect device_effect(struct fence_session *s, const struct cib_device *device)
+{
+	if (device->isolates)
+		return FENCE_EFFECT_STORAGE;
+	if (strcmp(device->agent, "fence_qdisk") != 0)
+		return fence_agent_effect(s, device->agent, "");
+	return own_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
+}
+
+/* Return true if this node's own reservation key is not found. The disks may then have no
+ * reservation either, and accept writes from any node. */
+static bool own_key_is_lost(struct fence_session *s, const char *agent)
+{
+	enum fence_outcome outcome = fence_own_access(s, agent);
+
+	/* The agent is not in cluster.conf. */
+	if (outcome == FENCE_UNDEFINED)
+		outcome = fence_pacemaker_keys(s);
+	return outcome != FENCE_SUCCEEDED && outcome != FENCE_UNDEFINED;
+}
+
+/* Return true, and log the reason, if the agent is known to succeed without effect. Pacemaker does
+ * not make the checks of device_test.c before it runs an agent. */
+static bool success_is_doubtful(struct fence_session *s, const char *agent)
+{
+	const struct qd_config_node *node = qd_config_node_of(s->task.config, s->task.node_id);
+	const char *reason = NULL;
+
+	if (fence_agent_uses_keys(s, agent) && own_key_is_lost(s, agent))
+		reason = "does not find this node's own reservation key";
+	else if (node && fence_agent_untrusted(s, node->name, agent))
+		reason = "has reported a running node as off";
+	if (reason)
+		fence_log(s, FENCE_MSG_REASON,
+			  "fence %s: Pacemaker's success does not count, because %s %s; "
+			  "see 'qdisk-tool status'",
+			  s->task.name, agent, reason);
+	return reason != NULL;
+}
+
+/* If this node has no quorum, the victim may have it, and then sbd or its watchdog lets it run on. */
+static bool lacks_needed_quorum(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+
+	return cib && !s->task.has_quorum &&
+	       cib_fencing_needs_quorum(cib, fence_session_cib_node(s));
+}
+
+/* Pacemaker does not report which device it used. Its success therefore counts as power fencing
+ * only if every device that can fence the node is known to cut the power. */
+static enum fence_outcome success_outcome(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+	const struct cib_node *node = fence_session_cib_node(s);
+	bool power = cib && cib->watchdog_fences, storage = false, unknown = false;
+
+	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
+		enum fence_effect effect;
+
+		if (!cib_device_targets(&cib->device[i], node))
+			continue;
+		if (success_is_doubtful(s, cib->device[i].agent))
+			return FENCE_FAILED;
+		effect = device_effect(s, &cib->device[i]);
+		power |= effect == FENCE_EFFECT_POWER;
+		storage |= effect == FENCE_EFFECT_STORAGE;
+		unknown |= effect == FENCE_EFFECT_UNKNOWN;
+	}
+	if (storage)
+		return FENCE_CUT_OFF;
+	return power && !unknown && !lacks_needed_quorum(s) ? FENCE_POWERED_OFF : FENCE_SUCCEEDED;
+}
+
+/* ---- The history ---- */
+
+static void result_log(const struct fence_session *s, const char *result)
+{
+	fence_log(s, FENCE_MSG_STEP, "fence %s dev 0.0 agent Pacemaker result: %s", s->task.name,
+		  result);
+}
+
+static void failure_log(const struct fence_session *s, const struct runner_job *job)
+{
+	char reason[FENCE_MSG_LEN];
+
+	fence_failure_describe(&job->result, reason, sizeof(reason));
+	fence_log(s, FENCE_MSG_REASON, "fence %s agent " PACEMAKER_FENCE_TOOL ": %s", s->task.name,
+		  reason);
+	fence_log_output(s, PACEMAKER_FENCE_TOOL, "", &job->result);
+}
+
+/* When an operation has just ended, give the daemon the time to end this task. */
+static int history_read(struct fence_session *s, uint64_t limit_ms, bool *ret_pending)
+{
+	const char *name = fence_session_cib_name(s);
+	const int code = pacemaker_history_fetch(&s->runner, name, limit_ms, ret_pending);
+
+	if (code == 0 && s->task.was_pending && !*ret_pending)
+		clock_pause(NEWS_WAIT_MS);
+	s->task.was_pending = *ret_pending;
+	return code;
+}
+
+enum fence_outcome fence_pacemaker_accept(struct fence_session *s)
+{
+	const enum fence_outcome outcome = success_outcome(s);
+
+	result_log(s, fence_outcome_text(outcome));
+	return outcome;
+}
+
+enum fence_outcome fence_pacemaker_history(struct fence_session *s)
+{
+	bool pending;
+
+	if (history_read(s, HISTORY_TIMEOUT_MS, &pending) < 0)
+		fence_log(
+			s, FENCE_MSG_REASON,
+			"fence %s: Pacemaker did not report within %u ms whether it is fencing the node; qdiskd proceeds, so the node may be fenced twice",
+			s->task.name, HISTORY_TIMEOUT_MS);
+	return pending ? FENCE_PENDING : FENCE_UNDEFINED;
+}
+
+/* ---- Fencing ---- */
+
+/* Return the timeout for each device. */
+static uint64_t device_timeout_ms(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+
+	return MAX(s->task.base_timeout_ms, cib ? cib->timeout_ms : 0);
+}
+
+/* Return how long an operation may take if it tries every device. One more timeout covers the
+ * devices' delays and the wait for corosync's membership. */
+static uint64_t operation_limit_ms(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+	uint64_t timeouts = 1;
+
+	for (uint32_t i = 0; cib && i < cib->device_count; i++)
+		timeouts += cib_device_targets(&cib->device[i], fence_session_cib_node(s));
+	return timeouts * device_timeout_ms(s);
+}
+
+enum fence_outcome fence_pacemaker_progress(struct fence_session *s)
+{
+	bool pending;
+	const int code = history_read(s, s->task.base_timeout_ms, &pending);
+
+	fence_log(s, FENCE_MSG_RESULT, "%d %u", code == 0 && !pending,
+		  (unsigned)MIN(operation_limit_ms(s), UINT32_MAX));
+	return FENCE_SUCCEEDED;
+}
+
+/* The wait is limited, because an operation whose originator has died can stay pending for good. */
+enum fence_outcome fence_pacemaker_wait(struct fence_session *s)
+{
+	const uint64_t end_ms = clock_now_ms() + operation_limit_ms(s);
+	bool pending;
+
+	fence_log(s, FENCE_MSG_STEP,
+		  "fence %s: Pacemaker is already fencing the node; waiting for the result",
+		  s->task.name);
+	s->task.was_pending = true;
+	do {
+		clock_pause(PENDING_POLL_MS);
+		(void)history_read(s, s->task.base_timeout_ms, &pending); /* false after an error */
+	} while (pending && clock_now_ms() < end_ms);
+	if (pending)
+		return FENCE_PENDING;
+	result_log(s, "error from agent");
+	return FENCE_FAILED;
+}
+
+static enum fence_outcome request_send(struct fence_session *s)
+{
+	struct runner_job job;
+
+	/* The protocol starts no such operation, unless this node has fence methods to try first. */
+	if (lacks_needed_quorum(s)) {
+		fence_log(s, FENCE_MSG_REASON,
+			  "fence %s: Pacemaker is not asked, because it may use sbd or a watchdog, "
+			  "and this node has no quorum",
+			  s->task.name);
+		return FENCE_FAILED;
+	}
+	if (pacemaker_fence(&s->runner, fence_session_cib_name(s), s->task.leave_off,
+			    device_timeout_ms(s), operation_limit_ms(s), &job) != 0) {
+		result_log(s, "error from agent");
+		failure_log(s, &job);
+		return FENCE_FAILED;
+	}
+	return fence_pacemaker_accept(s);
+}
+
+/* A cluster that has a CIB uses Pacemaker, so a later attempt may find it running. */
+static enum fence_outcome absence_outcome(struct fence_session *s, int code)
+{
+	const bool stopped = code == PACEMAKER_NOT_RUNNING;
+
+	result_log(s, stopped ? "error not running" : "error not installed");
+	return stopped && access(s->task.cib_path, F_OK) == 0 ? FENCE_FAILED : FENCE_UNDEFINED;
+}
+
+/* Return true if Pacemaker's controller is about to request the fencing, and nothing is gained by
+ * asking before it. If Pacemaker ignores quorum, the other partition fences too, so the early request
+ * wins the race. priority-fencing-delay delays only the controller's requests. */
+static bool controller_will_request(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+
+	if (!s->task.dropped_by_quorum || !cib)
+		return false;
+	return !cib->fencing_disabled && !cib->maintenance_mode &&
+	       cib->policy != CIB_POLICY_IGNORE && !cib->delayed_by_priority;
+}
+
+/* Read the history until it shows an operation, or CONTROLLER_WAIT_MS have passed.
+ *
+ * The success of any other client's request makes the controller abort its transition, and usually
+ * sleep for a second before it calculates the next one. After its own request, the controller starts
+ * the services at once. */
+static void controller_wait(struct fence_session *s, bool *pending)
+{
+	const uint64_t end_ms = clock_now_ms() + CONTROLLER_WAIT_MS;
+
+	while (!*pending && clock_now_ms() < end_ms) {
+		clock_pause(PENDING_POLL_MS);
+		(void)history_read(s, s->task.base_timeout_ms, pending); /* false after an error */
+	}
+}
+
+/* Reading the history also fails at once if Pacemaker is not running, whereas a request fails only
+ * after 18 s. If a pending operation fails, the daemon decides again whether it may still fence. */
+enum fence_outcome fence_pacemaker_request(struct fence_session *s)
+{
+	bool pending;
+	const int code = history_read(s, s->task.base_timeout_ms, &pending);
+	enum fence_outcome outcome = FENCE_PENDING;
+
+	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
+		return absence_outcome(s, code);
+	if (controller_will_request(s))
+		controller_wait(s, &pending);
+	if (pending)
+		outcome = fence_pacemaker_wait(s);
+	return outcome == FENCE_PENDING ? request_send(s) : outcome;
+}
+
+enum fence_outcome fence_pacemaker_confirm(struct fence_session *s)
+{
+	bool pending;
+	const int code = history_read(s, s->task.base_timeout_ms, &pending);
+	struct runner_job job;
+
+	if (code == PACEMAKER_NOT_INSTALLED)
+		return FENCE_UNDEFINED;
+	if (code == PACEMAKER_NOT_RUNNING)
+		return FENCE_PENDING;
+	if (pacemaker_confirm_off(&s->runner, fence_session_cib_name(s), s->task.base_timeout_ms,
+				  &job) == 0)
+		return FENCE_SUCCEEDED;
+	failure_log(s, &job);
+	return FENCE_FAILED;
+}

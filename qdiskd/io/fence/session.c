@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The context of a series of fencing commands. See session.h. */
+#include "session.h"
+
+#include <signal.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "io/config/config.h"
+
+/* SIGPIPE means that the daemon has died and can no longer authorize another attempt. */
+static const int stop_signals[] = { SIGTERM, SIGINT, SIGHUP, SIGPIPE };
+
+struct fence_session *fence_session_new(const struct fence_task *task, const char *path,
+					fence_msg_fn on_message, void *arg)
+{
+	struct fence_session *s = calloc(1, sizeof(*s));
+
+	if (!s || runner_open(&s->runner, NULL) != 0) {
+		free(s);
+		return NULL;
+	}
+	if (path)
+		(void)snprintf(s->runner.path, sizeof(s->runner.path), "PATH=%s", path);
+	s->task = *task;
+	s->on_message = on_message;
+	s->arg = arg;
+	return s;
+}
+
+void fence_session_free(struct fence_session *s)
+{
+	if (s)
+		runner_close(&s->runner);
+	free(s);
+}
+
+void fence_signals_defer(void)
+{
+	sigset_t set;
+
+	(void)sigemptyset(&set);
+	for (size_t i = 0; i < sizeof(stop_signals) / sizeof(stop_signals[0]); i++)
+		(void)sigaddset(&set, stop_signals[i]);
+	(void)sigprocmask(SIG_BLOCK, &set, NULL); /* cannot fail: the arguments are valid */
+}
+
+bool fence_stop_requested(void)
+{
+	sigset_t pending;
+
+	if (sigpending(&pending) != 0)
+		return false;
+	for (size_t i = 0; i < sizeof(stop_signals) / sizeof(stop_signals[0]); i++) {
+		if (sigismember(&pending, stop_signals[i]) == 1)
+			return true;
+	}
+	return false;
+}
+
+void fence_log(const struct fence_session *s, enum fence_msg kind, const char *format, ...)
+{
+	char text[FENCE_MSG_LEN];
+	va_list ap;
+
+	va_start(ap, format);
+	(void)vsnprintf(text, sizeof(text), format, ap); /* truncation is harmless */
+	va_end(ap);
+	s->on_message(s->arg, kind, text);
+}
+
+void fence_log_output(const struct fence_session *s, const char *agent, const char *args,
+		      const struct runner_result *result)
+{
+	char line[RUNNER_TAIL + 1];
+
+	fence_last_lines(result, args, line);
+	if (line[0])
+		fence_log(s, FENCE_MSG_OUTPUT, "agent %s output: %s", agent, line);
+}
+
+const struct cib *fence_session_cib(struct fence_session *s)
+{
+	char error[CONFIG_ERROR_LEN] = "";
+
+	if (!s->cib_tried && access(s->task.cib_path, F_OK) == 0) {
+		s->cib_valid = cib_read(s->task.cib_path, &s->cib, error, sizeof(error)) == 0;
+		if (!s->cib_valid)
+			fence_log(s, FENCE_MSG_REASON, "%s", error);
+	}
+	s->cib_tried = true;
+	return s->cib_valid ? &s->cib : NULL;
+}
+
+const struct cib_node *fence_session_cib_node(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+
+	return cib ? cib_node_find(cib, s->task.node_id, s->task.name) : NULL;
+}
+
+const char *fence_session_cib_name(struct fence_session *s)
+{
+	const struct cib_node *node = fence_session_cib_node(s);
+
+	return node ? node->name : s->task.name;
+}

@@ -1,0 +1,375 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Fencing in a process that may block: the daemon's helper, fence_node, fence_qdisk and qdisk-tool.
+ *
+ *	session.c	the context, and its messages
+ *	agent.c		run one fence agent; determine its effect and its timeout
+ *	methods.c	fence and unfence a node with its devices in cluster.conf
+ *	device_test.c	test those devices, and record the ones that cannot be trusted
+ *	by_pacemaker.c	have Pacemaker fence a node with its devices in the CIB
+ *	pacemaker_devices.c
+ *			have Pacemaker test those devices
+ *	probe.c		probe this node's surroundings after a network failure
+ *	output.c	quote the output of a failed command
+ *	redact.c	keep passwords out of messages
+ *
+ * Pacemaker starts services on the strength of a success, so these functions report a failure
+ * whenever they are in doubt. The rules are in qdisk-protocol(7), "Fencing". */
+#ifndef QD_FENCE_SESSION_H
+#define QD_FENCE_SESSION_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "io/config/agent_metadata.h"
+#include "io/pacemaker/cib.h"
+#include "io/system/runner_job.h"
+#include "task.h"
+
+/** The script through which every fence agent is run. */
+#define QDISK_AGENT "qdisk-run-agent"
+
+/** The last heartbeat that the daemon has read from a running node. */
+struct fence_heartbeat {
+	uint64_t incarnation;
+	uint64_t sequence;
+};
+
+/** Fetch the last heartbeat of the task's node. Return false unless the node is known to be running
+ * and has not been fenced. */
+typedef bool (*fence_heartbeat_fn)(const struct fence_task *task, struct fence_heartbeat *ret);
+
+/** The context of a series of fencing commands. Most functions that take it block. */
+struct fence_session {
+	struct fence_task task; /* the caller may change it between calls */
+	bool want_args;		/* also send FENCE_MSG_ARGS */
+	bool periodic;		/* the daemon runs the test, so task.config is the active one */
+	fence_heartbeat_fn heartbeat; /* for fence_test(); NULL if no daemon can be asked */
+	fence_msg_fn on_message;
+	void *arg;
+
+	/* Private to this directory. */
+	struct runner runner;
+	char metadata_agent[QD_NODE_NAME_LEN]; /* the agent that `metadata` describes; "" if none */
+	struct clusterconf_agent metadata;
+	int metadata_status; /* the exit status of the agent when it was asked for `metadata` */
+	bool cib_tried, cib_valid;
+	struct cib cib;
+};
+
+/* ---- session.c ---- */
+
+/**
+ * Create a session. The process becomes a child subreaper; see runner_open().
+ *
+ * @param task  is copied; the memory that it points to must outlive the session
+ * @param path  the PATH for all commands, or NULL for the system directories
+ * @return the session, to be released with fence_session_free(), or NULL if resources are lacking
+ */
+struct fence_session *fence_session_new(const struct fence_task *task, const char *path,
+					fence_msg_fn on_message, void *arg);
+
+/** Kill the session's commands and release it. NULL is accepted. */
+void fence_session_free(struct fence_session *s);
+
+/** Block SIGTERM, SIGINT, SIGHUP and SIGPIPE for good, so that they end a fencing operation only at
+ * a safe point. Call this before the session runs its first command. */
+void fence_signals_defer(void);
+
+/** Return true if one of the signals that fence_signals_defer() blocks has arrived. */
+bool fence_stop_requested(void);
+
+/** Return Pacemaker's configuration, which belongs to the session, or NULL if it is absent or cannot
+ * be read. It is read on first use, and a read error is reported once. */
+const struct cib *fence_session_cib(struct fence_session *s);
+
+/** Return the entry for the task's node in that configuration, or NULL if there is none. */
+const struct cib_node *fence_session_cib_node(struct fence_session *s);
+
+/** Return Pacemaker's name of the task's node, or task.name if that is not known. */
+const char *fence_session_cib_name(struct fence_session *s);
+
+/** Send a message, which is truncated to FENCE_MSG_LEN - 1 bytes. */
+__attribute__((format(printf, 3, 4))) void fence_log(const struct fence_session *s,
+						     enum fence_msg kind, const char *format, ...);
+
+/** Send the last lines that a failed agent has printed, if any, as a FENCE_MSG_OUTPUT. `args` are
+ * its key=value lines, whose passwords are masked. */
+void fence_log_output(const struct fence_session *s, const char *agent, const char *args,
+		      const struct runner_result *result);
+
+/* ---- agent.c ---- */
+
+/** What a successful "off" or "reboot" by an agent does to the node. */
+enum fence_effect {
+	FENCE_EFFECT_UNKNOWN, /* the agent's metadata does not say */
+	FENCE_EFFECT_NONE,    /* the agent only checks a condition for the devices after it */
+	FENCE_EFFECT_STORAGE, /* the node loses access to shared storage, and may keep running */
+	FENCE_EFFECT_POWER,   /* the node stops running */
+};
+
+/** What a device reports about the node. */
+enum fence_status {
+	FENCE_STATUS_ON,
+	FENCE_STATUS_OFF,
+	FENCE_STATUS_REACHABLE,	  /* the agent has no status action, and its monitor succeeded */
+	FENCE_STATUS_UNSUPPORTED, /* the agent has neither action, and was not run */
+	FENCE_STATUS_FAILED,
+};
+
+/** Return an agent's metadata, which is all zero if the agent provides none. It belongs to the
+ * session, and is valid until a function of this file is called for another agent. */
+const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s, const char *agent);
+
+/** Return true if the agent is not installed. */
+bool fence_agent_missing(struct fence_session *s, const char *agent);
+
+/** Determine an agent's effect from its metadata and from its key=value lines in `args`. */
+enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent, const char *args);
+
+/** Return true if the agent fences with SCSI reservation keys, as fence_scsi and fence_mpath do. */
+bool fence_agent_uses_keys(struct fence_session *s, const char *agent);
+
+/**
+ * Compute how long an agent may run, from its own timeouts and delay.
+ *
+ * @param args  its key=value lines, which override the defaults in its metadata
+ * @return milliseconds, at least task.base_timeout_ms and at most QD_MS_MAX
+ */
+uint64_t fence_agent_timeout_ms(struct fence_session *s, const char *agent, const char *args);
+
+/**
+ * Run an agent until it ends or times out. The limit is fence_agent_timeout_ms(), or the longest of
+ * Pacemaker's fencing timeouts if that is longer.
+ *
+ * @param action        replaces the action in `args`; NULL keeps it
+ * @param[out] command  how the agent ended
+ * @return the agent's exit status, or -1 if it did not exit by itself
+ */
+int fence_agent_run(struct fence_session *s, const char *agent, const char *args,
+		    const char *action, struct runner_job *command);
+
+/**
+ * Ask a device about the node, without changing anything. If the agent fails, its output is sent as
+ * a FENCE_MSG_OUTPUT.
+ *
+ * @param[out] ret_error  the reason if FENCE_STATUS_FAILED is returned; it never quotes the agent
+ */
+enum fence_status fence_agent_status(struct fence_session *s, const char *agent, const char *args,
+				     char ret_error[RUNNER_TAIL + 1]);
+
+/* ---- methods.c ---- */
+
+/**
+ * Fence the task's node with its methods, in order, until one succeeds.
+ *
+ * @return FENCE_POWERED_OFF, FENCE_CUT_OFF, FENCE_SUCCEEDED, FENCE_FAILED, or FENCE_UNDEFINED if
+ *         the node has no method
+ */
+enum fence_outcome fence_methods(struct fence_session *s);
+
+/**
+ * Run all <unfence> devices of the task's node. If the node is this node and all succeed, create
+ * FENCE_UNFENCED_FILE.
+ *
+ * @param leave_to_pacemaker  skip the devices that Pacemaker unfences itself
+ * @return FENCE_SUCCEEDED, FENCE_FAILED, or FENCE_UNDEFINED if there is no device to run
+ */
+enum fence_outcome fence_unfence(struct fence_session *s, bool leave_to_pacemaker);
+
+/**
+ * Return true if the task's node has an <unfence> device that Pacemaker does not unfence itself.
+ */
+bool fence_unfence_needed(struct fence_session *s);
+
+/* ---- device_test.c ---- */
+
+/**
+ * Ask every device in the methods of the task's node for its status, and send one FENCE_MSG_STEP
+ * for each. A device that reports a running node as off becomes untrusted until it passes.
+ *
+ * @return FENCE_SUCCEEDED; FENCE_REPORTED_OFF; FENCE_DEGRADED if a device fails but one method works;
+ *         FENCE_FAILED; or FENCE_UNDEFINED if the node has no method
+ */
+enum fence_outcome fence_test(struct fence_session *s);
+
+/** Return the more serious of the outcomes of two tests. */
+enum fence_outcome fence_outcome_worse(enum fence_outcome a, enum fence_outcome b);
+
+/**
+ * Return true if the agent has reported the running node as off, and has not passed a test since.
+ */
+bool fence_agent_untrusted(const struct fence_session *s, const char *node, const char *agent);
+
+/**
+ * Check whether a success of this agent would prove anything for a node. If the agent has failed a
+ * test for the node, its status is requested now and must be "on". A negative result is logged.
+ */
+bool fence_device_trusted(struct fence_session *s, const char *node, const char *agent,
+			  const char *args);
+
+/**
+ * Check that this node has access to shared storage, by asking its own devices.
+ *
+ * @param agent  ask only the devices with this agent, in the node's <unfence> list or else in its
+ *               methods; NULL asks the whole <unfence> list
+ * @return FENCE_SUCCEEDED, FENCE_REPORTED_OFF, FENCE_FAILED, or FENCE_UNDEFINED if no device can
+ *         report a status
+ */
+enum fence_outcome fence_own_access(struct fence_session *s, const char *agent);
+
+/* ---- by_pacemaker.c ---- */
+
+/**
+ * Decide what it proves that Pacemaker has fenced the task's node with a device.
+ *
+ * @return an outcome that counts as fenced; FENCE_FAILED if the success cannot be trusted
+ */
+enum fence_outcome fence_pacemaker_accept(struct fence_session *s);
+
+/** Return FENCE_PENDING if Pacemaker is fencing the task's node, and otherwise FENCE_UNDEFINED. */
+enum fence_outcome fence_pacemaker_history(struct fence_session *s);
+
+/**
+ * Wait for the operation with which Pacemaker is fencing the task's node. If it succeeds, the daemon
+ * ends this task.
+ *
+ * @return FENCE_FAILED; FENCE_PENDING if the operation has outlasted the timeouts of all devices
+ */
+enum fence_outcome fence_pacemaker_wait(struct fence_session *s);
+
+/**
+ * Have Pacemaker fence the task's node, or wait as above if it is already doing so.
+ * With task.dropped_by_quorum, first give Pacemaker's controller up to 3 s to request that itself.
+ *
+ * @return an outcome that counts as fenced; FENCE_FAILED; FENCE_UNDEFINED if the cluster does not use
+ *         Pacemaker
+ */
+enum fence_outcome fence_pacemaker_request(struct fence_session *s);
+
+/**
+ * Pass an administrator's confirmation that the task's node is down on to Pacemaker.
+ *
+ * @return FENCE_SUCCEEDED; FENCE_FAILED; FENCE_PENDING if Pacemaker is installed but not running;
+ *         FENCE_UNDEFINED if it is not installed
+ */
+enum fence_outcome fence_pacemaker_confirm(struct fence_session *s);
+
+/** Carry out FENCE_TASK_PROBE_HISTORY for the task's node. Always return FENCE_SUCCEEDED. */
+enum fence_outcome fence_pacemaker_progress(struct fence_session *s);
+
+/* ---- pacemaker_devices.c ---- */
+
+/**
+ * Have the local Pacemaker ask its devices for the status of the task's node, and send one
+ * FENCE_MSG_STEP for each. Each device is allowed half of task.base_timeout_ms.
+ *
+ * @return FENCE_SUCCEEDED; FENCE_DEGRADED if a device fails but one level works; FENCE_FAILED;
+ *         FENCE_UNDEFINED if no level can be tested; FENCE_PENDING if nothing can be learned now
+ */
+enum fence_outcome fence_pacemaker_test(struct fence_session *s);
+
+/** Return true if Pacemaker can fence the task's node without fence_qdisk, and thus without the node's
+ * methods in cluster.conf. */
+bool fence_pacemaker_has_own_devices(struct fence_session *s);
+
+/** Make the same test as a probe, with a short timeout. See fence_probe_device(). Unless `may_log_in`
+ * is true, the devices are only pinged. */
+enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in);
+
+/** Carry out fence_probe_race() with Pacemaker's devices. Return true if they answer. */
+bool fence_pacemaker_devices_answer(struct fence_session *s);
+
+/**
+ * Have the local Pacemaker check the reservation keys that it registers for this node. Its monitor of
+ * these devices does not look at the keys.
+ *
+ * @return FENCE_SUCCEEDED; FENCE_REPORTED_OFF if a key is missing or its agent fails; FENCE_FAILED if
+ *         there is no answer; FENCE_UNDEFINED if Pacemaker has no such device for this node
+ */
+enum fence_outcome fence_pacemaker_keys(struct fence_session *s);
+
+/** Return true if Pacemaker is known to be fencing or unfencing any node. */
+bool fence_pacemaker_is_fencing(struct fence_session *s);
+
+/* ---- probe.c ----
+ *
+ * Each probe sends its findings as FENCE_MSG_RESULT. It returns FENCE_SUCCEEDED, or FENCE_UNDEFINED
+ * if it is inconclusive. None of them changes anything. */
+
+/**
+ * The limit for a probe of Pacemaker's devices, which must have released them before corosync has a
+ * membership and fencing begins. The text is for a test in which a working device has taken longer.
+ */
+#define FENCE_PROBE_TIMEOUT_MS 4000u
+#define FENCE_TOO_SLOW_TO_PROBE \
+	"it needed more than 4 s: failovers will be slow, and in a partition only a ping can show that it is reachable"
+
+/** The findings of a probe of fence devices. */
+#define FENCE_PROBE_ANSWER    "the other node's fence device answers"
+#define FENCE_PROBE_PING      FENCE_PROBE_ANSWER " a ping"
+#define FENCE_PROBE_NO_ANSWER "no fence device of the other node answers"
+#define FENCE_PROBE_NO_DEVICE "the other node has no fence device"
+
+/** Send a probe's QD_EXT_* flags and its finding, and return FENCE_SUCCEEDED. */
+enum fence_outcome fence_probe_result(const struct fence_session *s, uint32_t flags,
+				      const char *finding);
+
+/** Return true if a fence device's address or host name answers a ping. "" does not. */
+bool fence_address_answers(struct fence_session *s, const char *address);
+
+/** Check whether a fence device of the task's node answers. Pacemaker's devices are used if the node
+ * has no method, or if its methods fail. */
+enum fence_outcome fence_probe_device(struct fence_session *s);
+
+/** Do the part of fence_probe_device() that needs no login: ping the devices. */
+enum fence_outcome fence_probe_ping(struct fence_session *s);
+
+/**
+ * Check whether a request to fence the task's node would reach its devices. Those that answer no ping
+ * are asked for the node's status, with their full timeout. The node may have died, so "off" is an
+ * answer too. A device that cannot be asked counts as answering.
+ */
+enum fence_outcome fence_probe_race(struct fence_session *s);
+
+/**
+ * Check the carrier of this node's corosync links, and ping its default gateway for up to a second.
+ * A gateway counts only on an interface whose subnets include a corosync link or a service address.
+ */
+enum fence_outcome fence_probe_network(struct fence_session *s);
+
+/** Check whether this node is active in Pacemaker, whether it runs services, and whether
+ * priority-fencing-delay favors it. */
+enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
+
+/* ---- power.c ---- */
+
+/** Return true if the agent turns a node off without the help of that node or of shared storage. */
+bool fence_agent_powers_off(struct fence_session *s, const char *agent);
+
+/** Return true if Pacemaker uses a device for this node that turns it off. */
+bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
+				 const struct cib_node *node);
+
+/** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
+ * has none that may leave a node running. The agents are run to read their metadata. */
+bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes);
+
+/* ---- output.c, redact.c ---- */
+
+/** Join the last lines of a command's output into one, without control characters, Python warnings
+ * or the passwords among the key=value lines in `secrets`. */
+void fence_last_lines(const struct runner_result *result, const char *secrets,
+		      char ret_line[RUNNER_TAIL + 1]);
+
+/** Describe how a command failed, in one line of at most `size` bytes including the NUL. The line
+ * does not quote the command's output, so any user may see it. */
+void fence_failure_describe(const struct runner_result *result, char *ret_text, size_t size);
+
+/** Copy `text` into `size` bytes, with "***" for each value in `args` that may be a secret. */
+void fence_secret_mask(const char *args, const char *text, char *ret_text, size_t size);
+
+/** Return the length in bytes of the longest secret in `args`, or 0 if there is none. */
+size_t fence_secret_longest(const char *args);
+
+#endif

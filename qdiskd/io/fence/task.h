@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The interface between qdiskd and its helper program, qdisk-fence-helper.
+ *
+ * Fence agents and Pacemaker's tools may block for minutes, so the daemon runs every task that
+ * needs them in a helper process. The helper receives the task's name as an argument and a task
+ * description on stdin. The description contains the daemon's active configuration for the nodes
+ * concerned, so neither a reload nor an edited file can change a task that has started.
+ *
+ * The helper writes its messages to stdout, one per line, each preceded by the character of its
+ * enum fence_msg. Its exit status is an enum fence_outcome. It never passes on the exit status of
+ * an agent. SIGTERM asks it to stop at the next point at which no node is left powered off. */
+#ifndef QD_FENCE_TASK_H
+#define QD_FENCE_TASK_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "qd_config.h"
+#include "io/system/runner.h"
+
+/** Name of the helper program. */
+#define QDISK_FENCE "qdisk-fence-helper"
+
+/** The shortest time that any agent is given. This is Pacemaker's default fencing timeout. */
+#define FENCE_BASE_TIMEOUT_MS 60000u
+
+/** Where the fence devices that have failed their test are recorded. */
+#define FENCE_UNTRUSTED_DIR "/var/lib/qdisk/untrusted"
+
+/** This file exists once this node has been unfenced since it booted. */
+#define FENCE_UNFENCED_FILE "/run/qdiskd/unfenced"
+
+/** The longest message, in bytes, including the terminating NUL. */
+#define FENCE_MSG_LEN 1024u
+
+/** The names of the tasks, as passed to the helper. */
+#define FENCE_TASK_HISTORY	  "history"	   /* check for a fencing operation by Pacemaker */
+#define FENCE_TASK_WAIT		  "wait"	   /* wait for such an operation */
+#define FENCE_TASK_ACCEPT	  "accept"	   /* decide what its success proves */
+#define FENCE_TASK_METHODS	  "methods"	   /* fence with the methods of cluster.conf */
+#define FENCE_TASK_PACEMAKER	  "pacemaker"	   /* ask Pacemaker to fence */
+#define FENCE_TASK_SURVEY	  "survey"	   /* report Pacemaker's settings and state */
+#define FENCE_TASK_TEST_METHODS	  "test-methods"   /* test the devices of cluster.conf */
+#define FENCE_TASK_TEST_PACEMAKER "test-pacemaker" /* test the devices in the CIB */
+#define FENCE_TASK_TEST_BOTH	  "test-both"	   /* test both kinds */
+#define FENCE_TASK_UNFENCE	  "unfence"	   /* unfence this node */
+#define FENCE_TASK_ACCESS	  "access"	   /* check this node's access to shared storage */
+
+/** Report corosync's links. The FENCE_MSG_RESULT has the masks of cs_links_down() in hexadecimal. */
+#define FENCE_TASK_LINKS "links"
+
+/** The probes by which partitions are ranked. */
+#define FENCE_TASK_PROBE_DEVICE	   "probe-device"
+#define FENCE_TASK_PROBE_PING	   "probe-ping" /* probe the device without a login */
+#define FENCE_TASK_PROBE_NETWORK   "probe-network"
+#define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
+
+/** Probe the rival's fence device for the race of a pair without the disk. */
+#define FENCE_TASK_PROBE_RACE "probe-race"
+
+/** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has two decimal
+ * numbers: 1 if no operation is pending or else 0, and the time in ms that an operation may take. */
+#define FENCE_TASK_PROBE_HISTORY "probe-history"
+
+/** How a task ended. The values start at 10, so that no exit status of a shell or of a program that
+ * crashed is taken for a success. */
+enum fence_outcome {
+	FENCE_POWERED_OFF = 10, /* fenced by a device that is known to cut the power */
+	FENCE_CUT_OFF,		/* fenced from shared storage; the node may still be running */
+	FENCE_SUCCEEDED,	/* succeeded; after fencing, the node may still be running */
+	FENCE_FAILED,
+	FENCE_UNDEFINED, /* nothing is configured for this task */
+	FENCE_PENDING,	 /* Pacemaker is fencing the node now, or a test must be repeated later */
+	FENCE_DEGRADED,	 /* a device has failed its test, but others can fence the node */
+	FENCE_REPORTED_OFF, /* a device reports that a running node is off, or is cut off */
+};
+
+/**
+ * The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced.
+ *
+ * An agent can print a password in a form that masking does not recognize. Only FENCE_MSG_OUTPUT
+ * therefore quotes an agent, and a receiver may only write it to the log or to its own terminal.
+ * qdisk-redact recognizes it by " output: ", and keeps the rest out of the support archive.
+ */
+enum fence_msg {
+	FENCE_MSG_BEGIN = 'B',	 /* "fencing node n2" */
+	FENCE_MSG_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
+	FENCE_MSG_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
+	FENCE_MSG_REASON = 'W',	 /* the reason for a failure, or a warning */
+	FENCE_MSG_SURVEY = 'V',	 /* the result of FENCE_TASK_SURVEY; see io/pacemaker/survey.h */
+	FENCE_MSG_END = 'E',	 /* "fence n2 success" */
+	FENCE_MSG_RESULT = 'R',	 /* "FLAGS TEXT": a probe's QD_EXT_* flags and a description */
+	FENCE_MSG_DEVICE = 'D',	 /* "METHOD DEVICE AGENT": this agent is starting; for the status */
+	FENCE_MSG_PROBLEM = 'P', /* a short description of a fault; for the status */
+	FENCE_MSG_OUTPUT = 'O',	 /* "agent fence_apc output: ...", after a failure */
+};
+
+/** Receives one message, without a newline. The text is valid only during the call. */
+typedef void (*fence_msg_fn)(void *arg, enum fence_msg kind, const char *text);
+
+/** What a task works on. It owns none of the memory that it points to. */
+struct fence_task {
+	const struct qd_config *config;
+	uint32_t node_id;	   /* the node to fence or test; it need not be in `config` */
+	uint32_t self_id;	   /* this node; 0 if unknown */
+	const char *name;	   /* of node_id, as corosync knows it */
+	bool was_pending;	   /* Pacemaker was last known to be fencing the node */
+	bool leave_off;		   /* turn the node off instead of rebooting it */
+	bool has_quorum;	   /* see qd_fences_with_quorum() */
+	bool dropped_by_quorum;	   /* see struct fence_seen */
+	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
+	const char *cib_path;	   /* CIB_FILE; another file in tests */
+	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */
+};
+
+/** Return a task with the default timeout and paths. `config` and `name` must outlive it. */
+struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
+				const char *name);
+
+/**
+ * Parse a task description.
+ *
+ * @param text             the description. It is modified, and must outlive `ret_task`.
+ * @param[out] ret_config  receives the nodes; it must be all zero, and must outlive `ret_task`
+ * @return 0, or -EINVAL if the description is malformed or truncated
+ */
+int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task *ret_task);
+
+/** Receives the outcome of a task. `now_ms` is CLOCK_BOOTTIME. It may start another task. */
+typedef void (*fence_outcome_fn)(void *arg, enum fence_outcome outcome, uint64_t now_ms);
+
+/** A helper process, as the daemon sees it. The caller sets `on_message`, `done` and `arg`. */
+struct fence_helper {
+	fence_msg_fn on_message; /* must not call the runner */
+	fence_outcome_fn done;
+	void *arg;
+	bool running;
+	bool stopping; /* fence_helper_stop() has been called */
+	uint32_t slot; /* in the runner, while the helper is running */
+	size_t line_size;
+	char line[FENCE_MSG_LEN + 1]; /* the message that is being received */
+};
+
+/**
+ * Start a helper process. This function does not block.
+ *
+ * @param helper  must stay at this address until `done` is called or the task is canceled
+ * @param name    one of FENCE_TASK_*
+ * @param task    is copied
+ * @param now_ms  CLOCK_BOOTTIME
+ * @return 0, or a negative errno, in which case no callback is called
+ */
+int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
+		       const struct fence_task *task, uint64_t now_ms);
+
+/** Start qdisk-fencer-listener in the same way. Its reports arrive as FENCE_MSG_RESULT; see
+ * io/pacemaker/listener.h. It has no outcome, so its end is always reported as a failure. */
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms);
+
+/**
+ * Ask the helper, if it is running, to end as soon as that is safe. `done` is still called, with
+ * FENCE_FAILED if the task has no result by then.
+ */
+void fence_helper_stop(struct fence_helper *helper, struct runner *runner);
+
+/** Kill the helper, if it is running, without calling `done`. Never use this on a task that can
+ * switch a device. */
+void fence_helper_cancel(struct fence_helper *helper, struct runner *runner);
+
+/** Convert the outcome of a fencing operation to the result that the protocol uses. */
+enum qd_fence_result fence_result_of(enum fence_outcome outcome);
+
+/** Return the result as CMAN's final message spells it, such as "success". The text is static. */
+const char *fence_outcome_text(enum fence_outcome outcome);
+
+#endif

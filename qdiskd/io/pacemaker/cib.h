@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * Hints from Pacemaker's configuration, the CIB.
+ *
+ * Only Pacemaker runs the fence devices in the CIB, and only Pacemaker evaluates its rules and
+ * references. This reader extracts what Pacemaker's tools do not report: the nodes' names, the
+ * fencing levels, and what kind of fencing each device provides. If a value depends on something
+ * that it does not evaluate, it reports every value that may apply.
+ */
+#ifndef QD_PACEMAKER_CIB_H
+#define QD_PACEMAKER_CIB_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/socket.h>
+
+#include "qd_config.h"
+
+/** Pacemaker replaces this file by a rename on every change. It outlives a stopped Pacemaker. */
+#define CIB_DIR	 "/var/lib/pacemaker/cib"
+#define CIB_NAME "cib.xml"
+#define CIB_FILE CIB_DIR "/" CIB_NAME
+
+#define CIB_DEVICES_MAX	  256u
+#define CIB_ADDRESSES_MAX 256u
+#define CIB_LEVELS_MAX	  256u
+#define CIB_LEVEL_LEN	  1024u /* bytes in the list of a level's devices, including the NUL */
+
+/** A cluster node. The CIB keeps former nodes, so two entries may have the same ID. */
+struct cib_node {
+	uint32_t id; /* its node ID in corosync */
+	qd_mask bit; /* stands for this entry in the `targets` of devices and levels */
+	char name[QD_NODE_NAME_LEN];
+};
+
+/**
+ * A fence device. Devices with target-role=Stopped are left out. If a parameter has several values,
+ * for example under rules, a flag is true if it applies to any of them.
+ */
+struct cib_device {
+	char id[QD_NODE_NAME_LEN];
+	char agent[QD_NODE_NAME_LEN];	/* the resource's type, such as fence_ipmilan */
+	char address[QD_NODE_NAME_LEN]; /* its parameter ip or ipaddr; "" if it has none */
+	qd_mask targets;		/* the nodes that it may fence */
+	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */
+	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
+	bool aptpl;    /* it has the parameter aptpl */
+	uint32_t status_timeout_ms; /* pcmk_status_timeout, at most QD_MS_MAX; 0 if it is not set */
+};
+
+/** A fencing level, which succeeds if all of its devices do. */
+struct cib_level {
+	qd_mask targets; /* the nodes for which Pacemaker may use this level */
+	uint32_t
+		selector; /* a digest of its target-pattern or target-attribute; 0 if it has neither */
+	char devices[CIB_LEVEL_LEN]; /* resource IDs, separated by commas */
+};
+
+/** Pacemaker's no-quorum-policy. With rules, it is freeze only if it has no other value. */
+enum cib_policy {
+	CIB_POLICY_STOP, /* the default */
+	CIB_POLICY_FREEZE,
+	CIB_POLICY_OTHER, /* demote, suicide or fence */
+	CIB_POLICY_IGNORE,
+};
+
+/**
+ * The hints. Each flag is true if the property has the stated value anywhere in the CIB, even under
+ * a rule. The structure is too large for the stack.
+ */
+struct cib {
+	bool fencing_disabled; /* stonith-enabled or fencing-enabled is false */
+	bool maintenance_mode;
+	bool no_startup_fencing; /* startup-fencing is false */
+	bool action_off;	 /* stonith-action or fencing-action is "off" or "poweroff" */
+	enum cib_policy policy;
+	bool has_dlm;	      /* a resource runs DLM or needs it, so the policy must be freeze */
+	bool have_watchdog;   /* sbd is in use */
+	bool watchdog_fences; /* sbd is in use, and stonith-watchdog-timeout is not zero */
+	bool delayed_by_priority; /* priority-fencing-delay is not zero */
+	/* The administrator prefers the node with the top priority: priority-fencing-delay or
+	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add-disk' moves the first property
+	 * to the second, which Pacemaker ignores. */
+	bool compares_priorities;
+	bool defines_device;   /* there is a fence device, even if it is disabled */
+	bool has_health_agent; /* a clone runs ocf:qdisk:health, and is not disabled */
+	bool has_health_rule; /* a location constraint tests for a missing and a red qdisk-health */
+	uint32_t timeout_ms;  /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */
+	uint32_t digest;      /* changes when a device, its location or a level is changed */
+	uint32_t node_count, device_count, level_count;
+	struct cib_node node[QD_NODE_MAX];
+	struct cib_device device[CIB_DEVICES_MAX];
+	struct cib_level level[CIB_LEVELS_MAX];
+	/* The addresses of the services: the first CIB_ADDRESSES_MAX numeric values of the parameter
+	 * ip of IPaddr and IPaddr2 resources. */
+	uint32_t address_count;
+	struct sockaddr_storage address[CIB_ADDRESSES_MAX];
+};
+
+/**
+ * Parse a CIB. This uses the XML reader's only tree; see io/config/tree.h.
+ *
+ * @param xml, size   the document, which need not be NUL-terminated
+ * @param[out] ret    undefined on failure
+ * @param[out] error  on failure, one line of at most `error_size` bytes including the NUL
+ * @return 0, or -EINVAL if the document is malformed or has too many devices or levels
+ */
+int cib_parse(const char *xml, size_t size, struct cib *ret, char *error, size_t error_size);
+
+/** Read and parse a file. Return as cib_parse(), or the negative errno of a failed read. */
+int cib_read(const char *path, struct cib *ret, char *error, size_t error_size);
+
+/**
+ * Find Pacemaker's entry for a corosync node. If corosync.conf has no name for a node, Pacemaker
+ * uses the node's host name, so the ID takes precedence over the name.
+ *
+ * @param id    the node ID; 0 if it is not known
+ * @param name  the node's name or address in corosync.conf
+ * @return the entry, which belongs to `cib`; NULL if there is none, or if several have the ID and
+ *         none has the name
+ */
+const struct cib_node *cib_node_find(const struct cib *cib, uint32_t id, const char *name);
+
+/** Copy the first ID of a list that is separated by commas, and advance the list. False at its end. */
+bool cib_list_next(const char **list, char ret_id[QD_NODE_NAME_LEN]);
+
+/** Return true if such a list contains the ID. */
+bool cib_list_has(const char *list, const char *id);
+
+/** Return true if the IDs name one resource. The fencer lists a cloned device "f" as "f:0" too. */
+bool cib_same_resource(const char *id, const char *other);
+
+/** Return the device with this resource ID, which may be that of a clone instance, or NULL. */
+const struct cib_device *cib_device_find(const struct cib *cib, const char *id);
+
+/** Return true if the device may fence the node. Any device may fence a `node` that is NULL. */
+bool cib_device_targets(const struct cib_device *device, const struct cib_node *node);
+
+/** Return true if the device may fence the node, and is in one of the node's levels if it has any. */
+bool cib_device_is_used(const struct cib *cib, const struct cib_device *device,
+			const struct cib_node *node);
+
+/** Return true if any device may fence the node, or if Pacemaker may use a watchdog instead. */
+bool cib_has_fencing(const struct cib *cib, const struct cib_node *node);
+
+/** Return true if the device fences with SCSI reservation keys. */
+bool cib_device_uses_keys(const struct cib_device *device);
+
+/**
+ * Return true if Pacemaker may fence the node through sbd or a watchdog. Both can report a success
+ * for a node that keeps running because it still has quorum. A `node` of NULL means any node.
+ */
+bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node);
+
+/** Return true if a fencing is known to be able to succeed by only cutting off storage or network. */
+bool cib_fencing_may_only_isolate(const struct cib *cib);
+
+/** Return true if a device is known to leave a fenced node running, or to rely on its loss of quorum. */
+bool cib_fencing_may_leave_running(const struct cib *cib);
+
+#endif

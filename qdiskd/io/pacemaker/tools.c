@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Run Pacemaker's command-line tools. See tools.h. */
+#include "tools.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "io/config/clusterconf.h"
+#include "io/system/libexec.h"
+
+#define SECONDS_LEN 32u
+
+static int run(struct runner *r, struct runner_job *job, struct runner_command what,
+	       uint64_t limit_ms)
+{
+	runner_job_start(r, job, what);
+	return runner_job_finish(r, job, limit_ms);
+}
+
+/* Run a command and keep all of its output, which the caller frees. */
+static int run_for_output(struct runner *r, struct runner_job *job, struct runner_command what,
+			  uint64_t limit_ms)
+{
+	*job = (struct runner_job){ .output = calloc(1, CLUSTERCONF_BYTES_MAX + 1),
+				    .output_max = CLUSTERCONF_BYTES_MAX };
+	return job->output ? run(r, job, what, limit_ms) : -1;
+}
+
+static const char *seconds_text(const char *prefix, uint64_t ms, char text[SECONDS_LEN])
+{
+	(void)snprintf(text, SECONDS_LEN, "%s%u", prefix, (unsigned)MAX(ms / 1000, 1));
+	return text;
+}
+
+int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t limit_ms,
+			    bool *ret_pending)
+{
+	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
+					     .args = { "--output-as=xml", "--history", node,
+						       "--verbose" } };
+	struct runner_job job;
+	const int code = run_for_output(r, &job, what, limit_ms);
+
+	*ret_pending = pacemaker_history_pending(job.output, job.output_size);
+	free(job.output);
+	return code;
+}
+
+/* The option --tolerance is not used, because it accepts times in the future,
+ * which stay in the history after a clock that was ahead has been corrected. */
+int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t timeout_ms,
+		    uint64_t limit_ms, struct runner_job *job)
+{
+	char seconds[SECONDS_LEN];
+	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
+					     .args = { leave_off ? "--fence" : "--reboot", node,
+						       "--timeout",
+						       seconds_text("", timeout_ms, seconds) } };
+
+	*job = (struct runner_job){ .output = NULL };
+	return run(r, job, what, limit_ms);
+}
+
+int pacemaker_confirm_off(struct runner *r, const char *node, uint64_t limit_ms,
+			  struct runner_job *job)
+{
+	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
+					     .args = { "--confirm", node } };
+
+	*job = (struct runner_job){ .output = NULL };
+	return run(r, job, what, limit_ms);
+}
+
+/* The tool prints one ID per line, and then a sentence with their number. */
+int pacemaker_devices_list(struct runner *r, const char *node, uint64_t timeout_ms, char *ret_ids,
+			   size_t size)
+{
+	char seconds[SECONDS_LEN];
+	const struct runner_command what = {
+		.agent = PACEMAKER_FENCE_TOOL,
+		.args = { "--list", node, seconds_text("--timeout=", timeout_ms, seconds) }
+	};
+	struct runner_job job;
+	const int code = run_for_output(r, &job, what, timeout_ms + PACEMAKER_TOOL_MARGIN_MS);
+
+	ret_ids[0] = '\0';
+	for (char *rest = code == 0 ? job.output : NULL, *line; (line = strsep(&rest, "\n"));) {
+		line += strspn(line, " ");
+		if (line[0] && !strchr(line, ' '))
+			qd_text_add(ret_ids, size, "%s%s", ret_ids[0] ? "," : "", line);
+	}
+	free(job.output);
+	return code;
+}
+
+void pacemaker_query_start(struct runner *r, const char *device, const char *node,
+			   uint64_t timeout_ms, struct runner_job *job)
+{
+	char program[QD_PATH_LEN], seconds[SECONDS_LEN];
+	const struct runner_command what = {
+		.agent = libexec_path("qdisk-query-device", program) ? program : NULL,
+		.args = { device, node, seconds_text("", timeout_ms, seconds) }
+	};
+
+	*job = (struct runner_job){ .output = NULL };
+	runner_job_start(r, job, what);
+}
+
+int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms)
+{
+	char program[QD_PATH_LEN], id[sizeof("4294967295")];
+	const struct runner_command what = { .agent = libexec_path("qdisk-top-priority", program)
+							      ? program
+							      : NULL,
+					     .args = { id } };
+	struct runner_job job = { .output = NULL };
+
+	(void)snprintf(id, sizeof(id), "%u", node_id);
+	return run(r, &job, what, limit_ms);
+}
+
+/* The fencing history is excluded, so that a fencer that hangs does not hold up the answer. */
+int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
+			    struct pacemaker_cluster *ret)
+{
+	const struct runner_command what = {
+		.agent = "crm_mon", .args = { "-1", "--output-as=xml", "--exclude=fencing" }
+	};
+	struct runner_job job;
+	int code = run_for_output(r, &job, what, limit_ms);
+
+	if (code == 0 && pacemaker_cluster_read(job.output, job.output_size, cib, ret) != 0)
+		code = -1;
+	free(job.output);
+	return code;
+}

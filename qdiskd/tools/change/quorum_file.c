@@ -1,0 +1,348 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Read and edit corosync.conf; see quorum_file.h. */
+#include "quorum_file.h"
+
+#include <errno.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "io/config/corosync_line.h"
+
+#define KEY_MAX	  256 /* bytes; corosync has the same limit */
+#define DEPTH_MAX 16u
+
+/* Reads a file line by line and tracks the enclosing sections. */
+struct walk {
+	FILE *in;
+	char *text; /* the current line as it is in the file, with its newline */
+	size_t text_size;
+	char *parsed; /* the copy that `line` points into */
+	struct corosync_line line;
+	/* Full name of the key or section on this line; for other lines, the enclosing section. */
+	char key[KEY_MAX];
+	size_t key_length[DEPTH_MAX + 1]; /* length of the name of the section at each depth */
+	unsigned depth;
+	int error;
+};
+
+static int walk_track(struct walk *w)
+{
+	const size_t used = w->key_length[w->depth];
+
+	w->key[used] = '\0';
+	if (w->line.name && snprintf(w->key + used, KEY_MAX - used, "%s%s", used ? "." : "",
+				     w->line.name) >= (int)(KEY_MAX - used))
+		return -EINVAL;
+	if (w->line.kind == COROSYNC_LINE_BEGIN) {
+		if (w->depth == DEPTH_MAX)
+			return -EINVAL;
+		w->key_length[++w->depth] = strlen(w->key);
+	} else if (w->line.kind == COROSYNC_LINE_END) {
+		if (w->depth == 0)
+			return -EINVAL;
+		w->depth--;
+	}
+	return 0;
+}
+
+/* Advance to the next line. Returns false at the end of the file or after an error. */
+static bool walk_next(struct walk *w)
+{
+	if (getline(&w->text, &w->text_size, w->in) < 0) {
+		w->error = !feof(w->in) ? -EIO : w->depth ? -EINVAL : 0;
+		return false;
+	}
+	free(w->parsed);
+	w->parsed = strndup(w->text, strcspn(w->text, "\n"));
+	if (!w->parsed) {
+		w->error = -ENOMEM;
+		return false;
+	}
+	w->line = corosync_line_parse(w->parsed);
+	w->error = walk_track(w);
+	return w->error == 0;
+}
+
+/* Release the walk and return its result. */
+static int walk_done(struct walk *w)
+{
+	free(w->text);
+	free(w->parsed);
+	return w->error;
+}
+
+static bool walk_is_at(const struct walk *w, enum corosync_line_kind kind, const char *key)
+{
+	return w->line.kind == kind && strcmp(w->key, key) == 0;
+}
+
+/* Is the current line this key, or part of the section with this name? */
+static bool walk_is_within(const struct walk *w, const char *name)
+{
+	const size_t length = strlen(name);
+
+	return strncmp(w->key, name, length) == 0 &&
+	       (w->key[length] == '\0' || w->key[length] == '.');
+}
+
+int quorum_file_get(FILE *in, const char *key, FILE *out)
+{
+	struct walk w = { .in = in };
+
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, key))
+			fprintf(out, "%s\n", w.line.value);
+	}
+	return walk_done(&w);
+}
+
+/* Is the current line the address of a node's link, such as ring0_addr? */
+static bool walk_is_at_address(const struct walk *w)
+{
+	char key[KEY_MAX];
+
+	for (unsigned link = 0; link < QD_LINKS_MAX; link++) {
+		(void)snprintf(key, sizeof(key), "nodelist.node.ring%u_addr", link);
+		if (walk_is_at(w, COROSYNC_LINE_VALUE, key))
+			return true;
+	}
+	return false;
+}
+
+int quorum_file_nodes(FILE *in, FILE *out)
+{
+	struct walk w = { .in = in };
+	char name[QD_NODE_NAME_LEN] = "", address[QD_NODE_NAME_LEN] = "", id[16] = "";
+
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
+			name[0] = address[0] = id[0] = '\0';
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.name"))
+			(void)snprintf(name, sizeof(name), "%s", w.line.value);
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
+			(void)snprintf(id, sizeof(id), "%s", w.line.value);
+		else if (!address[0] && walk_is_at_address(&w))
+			(void)snprintf(address, sizeof(address), "%s", w.line.value);
+		else if (address[0] && walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
+			fprintf(out, "%s %s %s\n", name[0] ? name : address, address, id);
+	}
+	return walk_done(&w);
+}
+
+static void trial_node_begin(unsigned node_id, const char *host, FILE *out)
+{
+	fprintf(out, "node {\nnodeid: %u\nring0_addr: 127.0.0.%u\n", node_id, node_id);
+	if (node_id == 1)
+		fprintf(out, "name: %s\n", host);
+	else
+		fprintf(out, "name: trial-node-%u\n", node_id);
+}
+
+int quorum_file_trial(FILE *in, const char *host, FILE *out)
+{
+	struct walk w = { .in = in };
+	unsigned node_id = 0;
+
+	fputs("totem {\nversion: 2\ncluster_name: trial\n}\n"
+	      "logging {\nto_stderr: yes\nto_syslog: no\nblackbox: off\ntimestamp: off\n"
+	      "logfile_priority: error\nsyslog_priority: error\n}\n"
+	      "system {\nsched_rr: no\nmove_to_root_cgroup: no\nstate_dir: /run\n"
+	      "allow_knet_handle_fallback: yes\n}\n"
+	      "resources {\nwatchdog_device: off\n}\n",
+	      out);
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
+			trial_node_begin(++node_id, host, out);
+		else if (walk_is_within(&w, "quorum") || strcmp(w.key, "nodelist") == 0 ||
+			 walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes") ||
+			 walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
+			fputs(w.text, out);
+	}
+	return walk_done(&w);
+}
+
+int quorum_file_list(FILE *in, FILE *out)
+{
+	struct walk w = { .in = in };
+
+	while (walk_next(&w)) {
+		if (w.line.kind == COROSYNC_LINE_VALUE)
+			fprintf(out, "%s=%s\n", w.key, w.line.value);
+	}
+	return walk_done(&w);
+}
+
+/* ---- Changing one value ---- */
+
+static struct walk walk_from_start(FILE *in)
+{
+	(void)fseek(in, 0, SEEK_SET); /* fails only for a pipe */
+	return (struct walk){ .in = in };
+}
+
+int quorum_file_value(FILE *in, const char *key, char *ret_value, size_t size)
+{
+	struct walk w = walk_from_start(in);
+
+	while (walk_next(&w)) {
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, key))
+			(void)snprintf(ret_value, size, "%s", w.line.value);
+	}
+	return walk_done(&w);
+}
+
+/* Where a key belongs in a file. */
+struct place {
+	/* The line of the key, or else the line before which it is added: the first subsection or the
+	 * end of its innermost existing section. 0 if there is no such section. */
+	unsigned line;
+	size_t known;	 /* the length of the part of the key that the file already has */
+	char indent[16]; /* one level of the file's indentation */
+};
+
+/* If the key could be added before the current line, return the length of the section's name. */
+static size_t section_length(const struct walk *w, const char *key)
+{
+	const bool begins = w->line.kind == COROSYNC_LINE_BEGIN;
+	const size_t length = begins ? w->key_length[w->depth - 1] : strlen(w->key);
+
+	if (strncmp(key, w->key, length) != 0 || key[length] != '.')
+		return 0;
+	if (begins)
+		return strchr(key + length + 1, '.') ? 0 : length;
+	return w->line.kind == COROSYNC_LINE_END ? length : 0;
+}
+
+static struct place place_find(FILE *in, const char *key)
+{
+	struct walk w = walk_from_start(in);
+	struct place place = { .indent = "\t" };
+
+	for (unsigned line = 1; walk_next(&w); line++) {
+		const size_t known = walk_is_at(&w, COROSYNC_LINE_VALUE, key)
+					     ? strlen(key)
+					     : section_length(&w, key);
+
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "quorum.provider"))
+			(void)snprintf(place.indent, sizeof(place.indent), "%.*s",
+				       (int)strspn(w.text, " \t"), w.text);
+		if (known > place.known) {
+			place.known = known;
+			place.line = line;
+		}
+	}
+	(void)walk_done(&w); /* the caller's own walk reports any error */
+	return place;
+}
+
+static void indent_write(const struct place *place, unsigned depth, FILE *out)
+{
+	for (unsigned i = 0; i < depth; i++)
+		fputs(place->indent, out);
+}
+
+/* Write a new value. Each part of `name` that is followed by a dot becomes a new section. */
+static void value_add(const struct place *place, unsigned depth, const char *name,
+		      const char *value, FILE *out)
+{
+	unsigned inner = depth;
+
+	for (const char *dot = strchr(name, '.'); dot; dot = strchr(name, '.')) {
+		indent_write(place, inner++, out);
+		fprintf(out, "%.*s {\n", (int)(dot - name), name);
+		name = dot + 1;
+	}
+	indent_write(place, inner, out);
+	fprintf(out, "%s: %s\n", name, value);
+	while (inner > depth) {
+		indent_write(place, --inner, out);
+		fputs("}\n", out);
+	}
+}
+
+static int value_set(FILE *in, const char *key, const char *value, FILE *out)
+{
+	const struct place place = place_find(in, key);
+	struct walk w = walk_from_start(in);
+	int error;
+
+	for (unsigned line = 1, depth = 0; walk_next(&w); line++, depth = w.depth) {
+		const bool gets_value = line == place.line && value[0];
+
+		if (gets_value && walk_is_at(&w, COROSYNC_LINE_VALUE, key))
+			fprintf(out, "%.*s: %s\n", (int)strcspn(w.text, ":"), w.text, value);
+		else if (gets_value)
+			value_add(&place, depth, key + place.known + 1, value, out);
+		if (!walk_is_within(&w, key))
+			fputs(w.text, out);
+	}
+	error = walk_done(&w);
+	return error == 0 && place.line == 0 ? -ENODATA : error;
+}
+
+/* ---- The nodelist ---- */
+
+int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs)
+{
+	struct walk w = walk_from_start(in);
+
+	memset(cs->node, 0, sizeof(cs->node));
+	cs->node_count = 0;
+	while (walk_next(&w) && cs->node_count < QD_NODE_MAX) {
+		__typeof__(cs->node[0]) *node = &cs->node[cs->node_count];
+
+		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
+			node->votes = 1;
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
+			node->node_id = (uint32_t)strtoul(w.line.value, NULL, 10);
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes"))
+			node->votes = (uint32_t)strtoul(w.line.value, NULL, 10);
+		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.name") ||
+			 (!node->name[0] && walk_is_at_address(&w)))
+			(void)snprintf(node->name, sizeof(node->name), "%s", w.line.value);
+		else if (walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
+			cs->node_count++;
+	}
+	return walk_done(&w);
+}
+
+/* Return the position of a node in the nodelist, counting from 1, or 0 if it is not listed. */
+static unsigned node_position(FILE *in, uint32_t node_id)
+{
+	struct walk w = walk_from_start(in);
+	unsigned count = 0, position = 0;
+
+	while (walk_next(&w)) {
+		count += walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node");
+		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid") &&
+		    strtoul(w.line.value, NULL, 10) == node_id)
+			position = count;
+	}
+	return walk_done(&w) == 0 ? position : 0;
+}
+
+static int node_remove(FILE *in, uint32_t node_id, FILE *out)
+{
+	const unsigned position = node_position(in, node_id);
+	struct walk w = walk_from_start(in);
+	unsigned count = 0;
+
+	while (walk_next(&w)) {
+		count += walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node");
+		if (count != position || !walk_is_within(&w, "nodelist.node"))
+			fputs(w.text, out);
+	}
+	return walk_done(&w);
+}
+
+int quorum_file_edit(FILE *in, char *edit, FILE *out)
+{
+	const char *key = strsep(&edit, "=");
+
+	if (!edit)
+		return -ENODATA;
+	if (strcmp(key, "remove-node") == 0)
+		return node_remove(in, (uint32_t)strtoul(edit, NULL, 10), out);
+	return value_set(in, key, edit, out);
+}

@@ -1,0 +1,619 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Writes the title, the causes and the consequences of an incident; see explain.h. */
+#include "explain.h"
+
+#include <string.h>
+
+#include "node_state.h"
+#include "qd_protocol.h"
+#include "tools/client/text.h"
+#include "io/system/host.h"
+
+#define MARGIN_MS 2000u
+#define RECENT_MS \
+	4000u /* the heartbeats on the disk may not cover this last part of the past yet */
+
+/* These macros use the variables `text` and `i`. Their results last until the end of the block. */
+#define ADD(...)     qd_text_add(text, INCIDENT_TEXT_LEN, __VA_ARGS__)
+#define NAMES(nodes) timeline_node_names(i->timeline, nodes, (char[TIMELINE_NAMES_LEN]){ 0 })
+#define NAME(id)     NAMES(qd_bit(id))
+#define TIME(at_ms)  time_text(i, at_ms, (char[TOOL_TIME_LEN]){ 0 })
+#define START(event) TIME(timeline_event_start_ms(event))
+
+#define FENCING "node-fenced fencing-failed self-fenced "
+
+/* Each title is followed by the names of the nodes. */
+static const struct {
+	const char *name, *title;
+} kinds[] = {
+	[CAUSE_UNKNOWN] = { "unknown", "An interruption affected" },
+	[CAUSE_BLACKOUT] = { "blackout", "Heartbeats ended without a clean stop on" },
+	[CAUSE_PARTITION] = { "partition", "The corosync membership split among" },
+	[CAUSE_DISK_OUTAGE] = { "disk-outage", "The quorum disk was unavailable to" },
+	[CAUSE_DISK_ACCESS] = { "disk-access", "The quorum disk was unavailable to" },
+	[CAUSE_DISK_SLOW] = { "disk-slow", "The quorum disk was slow for" },
+	[CAUSE_DISK_SPLIT] = { "disk-split", "The quorum disk did not show the writes of" },
+	[CAUSE_FENCE_REQUEST] = { "fence-request", "Fencing was requested for" },
+	[CAUSE_FENCE_DECISION] = { "fence-decision", "qdiskd decided to fence" },
+	[CAUSE_STALL] = { "stall", "qdiskd was stalled on" },
+	[CAUSE_COROSYNC] = { "corosync", "corosync was unavailable on" },
+	[CAUSE_HEURISTIC] = { "heuristic", "A heuristic failed on" },
+	[CAUSE_STOP] = { "stop", "qdiskd was stopped on" },
+	[CAUSE_CLUSTER_STOP] = { "cluster-stop", "qdiskd was stopped on all running nodes:" },
+};
+
+const char *cause_name(enum cause_kind kind)
+{
+	return kinds[kind].name;
+}
+
+/* Format a time, with its date if that differs from the date on which the incident began. */
+static const char *time_text(const struct incident *i, uint64_t at_ms, char text[TOOL_TIME_LEN])
+{
+	char day[TOOL_TIME_LEN];
+
+	if (strcmp(tool_time("%F", i->from_ms, day), tool_time("%F", at_ms, text)) == 0)
+		return tool_time("%T", at_ms, text);
+	return tool_time("%F %T", at_ms, text);
+}
+
+/*
+ * Return true if the event shows that a node was really fenced. qdiskd also records "node-fenced"
+ * for an administrator's confirmation, which is valid until the node starts again.
+ */
+static bool is_real_fencing(const struct incident *i, const struct timeline_event *fencing)
+{
+	bool confirmed = false;
+
+	if (!event_is(fencing, "node-fenced "))
+		return false;
+	for_each_event (e, i) {
+		if (e->data.node != fencing->data.node)
+			continue;
+		if (event_is(e, "fence-confirmed "))
+			confirmed = true;
+		else if (event_is_new_daemon(e) && e > fencing)
+			break;
+		else if (event_is_new_daemon(e))
+			confirmed = false;
+	}
+	return !confirmed;
+}
+
+static qd_mask fenced_nodes(const struct incident *i)
+{
+	qd_mask nodes = 0;
+
+	for_each_event (e, i)
+		nodes |= is_real_fencing(i, e) ? qd_bit(e->data.node) : 0;
+	return nodes;
+}
+
+/*
+ * Return the cause that the administrator must deal with first: a disk outage whose end is not
+ * recorded, and otherwise the cause with which the incident began.
+ */
+static const struct cause *main_cause(const struct causes *all)
+{
+	for (const struct cause *c = all->cause; c < all->cause + all->count; c++) {
+		if (c->kind == CAUSE_DISK_OUTAGE && !c->end_ms)
+			return c;
+	}
+	return all->cause;
+}
+
+/* Return true if the incident has a fencing, or an attempt at one, that did not precede `c`. */
+static bool fencing_follows(const struct incident *i, const struct cause *c)
+{
+	for_each_event (e, i) {
+		if (event_is(e, FENCING) && e->at_ms >= timeline_event_start_ms(c->event))
+			return true;
+	}
+	return false;
+}
+
+/* Return the incident's first event that shows that the node was really fenced, or NULL. */
+static const struct timeline_event *first_fencing(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		if (e->data.node == id && is_real_fencing(i, e))
+			return e;
+	}
+	return NULL;
+}
+
+/*
+ * Return the nodes that the title names for a cause. A fault of the disk, or of a heuristic's target,
+ * may have one cause per node.
+ */
+static qd_mask title_nodes(const struct incident *i, const struct causes *all,
+			   const struct cause *c)
+{
+	const bool shared = c->kind == CAUSE_DISK_ACCESS || c->kind == CAUSE_HEURISTIC;
+	qd_mask nodes = c->nodes;
+
+	if (c->kind == CAUSE_DISK_SLOW)
+		return incident_nodes(i, "disk-slow ");
+	for (uint32_t n = 0; shared && n < all->count; n++)
+		nodes |= all->cause[n].kind == c->kind ? all->cause[n].nodes : 0;
+	return nodes;
+}
+
+uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+{
+	const qd_mask newly_fenced = fenced_nodes(i) & ~incident_lost_earlier(i);
+	const qd_mask fenced = newly_fenced ? newly_fenced : fenced_nodes(i);
+	const qd_mask failed = incident_nodes(i, "fencing-failed "),
+		      reset = incident_nodes(i, "self-fenced ");
+	const struct timeline_event *named;
+	const struct cause *c;
+	struct causes all;
+
+	text[0] = '\0';
+	causes_find(i, &all);
+	c = main_cause(&all);
+	if (c->kind == CAUSE_BLACKOUT || !(fenced | failed | reset) ||
+	    (c->kind == CAUSE_DISK_OUTAGE && !fencing_follows(i, c))) {
+		ADD("%s %s", kinds[c->kind].title, NAMES(title_nodes(i, &all, c)));
+		return timeline_event_start_ms(c->event);
+	}
+	if (fenced) {
+		ADD("%s %s fenced", NAMES(fenced), fenced & (fenced - 1) ? "were" : "was");
+		named = first_fencing(i, qd_lowest(fenced));
+	} else if (failed) {
+		ADD("Fencing of %s failed", NAMES(failed));
+		named = incident_event(i, qd_lowest(failed), "fencing-failed ");
+	} else {
+		ADD("%s self-fenced", NAMES(reset));
+		named = incident_event(i, qd_lowest(reset), "self-fenced ");
+	}
+	if (all.cause[0].kind == CAUSE_DISK_OUTAGE)
+		ADD(" after the quorum disk became unavailable");
+	return named->at_ms;
+}
+
+/* ---- The causes ---- */
+
+/* Return true if the node has left the corosync membership of another node. */
+static bool has_left(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		if (qd_has(e->left, id))
+			return true;
+	}
+	return false;
+}
+
+/* Return the start of the node's next daemon if only qdiskd has failed, and otherwise NULL. */
+static const struct timeline_event *daemon_restart(const struct incident *i, const struct cause *c)
+{
+	const uint32_t id = qd_lowest(c->nodes);
+	const struct timeline_event *e = incident_event(i, id, "started ");
+
+	if (!e || e < c->event || !e->unclean_start || e->data.detail.reason != QD_STARTED_AGAIN)
+		return NULL;
+	return has_left(i, id) ? NULL : e;
+}
+
+/* Return true if the node's heartbeats have not resumed, and it has been a member ever since. */
+static bool is_silent_member(const struct incident *i, const struct cause *c)
+{
+	const struct timeline *s = i->timeline;
+
+	for (const struct timeline_event *e = c->event; e < s->event + s->count; e++) {
+		const bool own = qd_has(c->nodes, e->data.node);
+
+		if ((e->left & c->nodes) || (own && event_is(e, "started node-back ")))
+			return false;
+
+		/* qdiskd may notice the death of a node before corosync does. */
+		if (own && event_is(e, "node-dead ") &&
+		    (!s->leave_ms ||
+		     timeline_event_start_ms(e) + s->leave_ms + RECENT_MS > s->now_ms))
+			return false;
+	}
+	return (s->members & c->nodes) && event_is(c->event, SILENCE);
+}
+
+/* Return true if only the node's heartbeats have stopped, and not its machine. */
+static bool is_silent_machine(const struct incident *i, const struct cause *c)
+{
+	return event_is(c->event, SILENCE) &&
+	       node_kept_running(i->timeline, qd_lowest(c->nodes), c->event);
+}
+
+/* Return true if the node had lost quorum in a separation before its heartbeats stopped. */
+static bool was_outvoted(const struct incident *i, const struct cause *c)
+{
+	for_each_event (e, i) {
+		if (e < c->event && qd_has(c->nodes, e->data.writer) &&
+		    (e->left || event_is(e, "quorum-lost ")) && (e->conditions & IS_INQUORATE))
+			return event_is(c->event, SILENCE) && has_left(i, e->data.writer);
+	}
+	return false;
+}
+
+static void explain_decision(const struct incident *i, const struct timeline_event *e, char *text)
+{
+	ADD(" %s decided to fence %s at %s, because %s.", NAME(e->data.writer), NAME(e->data.node),
+	    TIME(e->at_ms), qd_fence_reason_text((enum qd_fence_reason)e->data.detail.reason));
+}
+
+static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
+{
+	const struct timeline_event *e = c->event, *restart = daemon_restart(i, c);
+	const char *name = NAMES(c->nodes),
+		   *about = event_is(e, "node-timed-out ") ? "before" : "at about";
+
+	if (restart) {
+		ADD(" qdiskd on %s started again at %s, with no record of a clean stop. The machine did not reboot.",
+		    name, TIME(restart->at_ms));
+		return;
+	}
+	if (is_silent_machine(i, c)) {
+		ADD(" The heartbeats of %s stopped %s %s, but the machine kept running. qdiskd hung, was killed or lost the disk.",
+		    name, about, START(e));
+		return;
+	}
+	if (was_outvoted(i, c)) {
+		ADD(" The heartbeats of %s stopped afterward.", name);
+		return;
+	}
+	if (event_is(e, "fencing-decided "))
+		return; /* explain_other_decisions() gives the reason */
+	ADD(" Unknown:");
+	if (is_silent_member(i, c))
+		ADD(" %s writes no heartbeats but is still a corosync member, as after the loss of its storage path or a hang of qdiskd.",
+		    name);
+	else if (e->left & c->nodes)
+		ADD(" %s left the corosync membership at %s.", name, TIME(e->at_ms));
+	else if (event_is(e, SILENCE))
+		ADD(" the heartbeats of %s stopped %s %s.", name, about, START(e));
+	else if (e->unclean_start)
+		ADD(" qdiskd started on %s at %s, with no record of how its previous run ended.",
+		    name, TIME(e->at_ms));
+	else
+		ADD(" the first record about %s, at %s, is \"%s\".", name, TIME(e->at_ms),
+		    e->data.text);
+}
+
+static void explain_partition(const struct incident *i, const struct cause *c, char *text)
+{
+	const qd_mask side = c->event->data.members;
+
+	if (c->unlinked)
+		ADD(" %s lost the network link (no carrier); corosync split at %s.",
+		    NAMES(c->unlinked), TIME(c->event->at_ms));
+	else if (c->guess)
+		ADD(" %s left the corosync membership at %s while still writing heartbeats.",
+		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
+	else
+		ADD(" A network partition separated %s from %s at %s.", NAMES(side),
+		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
+}
+
+/* Return true if one of the nodes lost another member while it lacked the disk, and that member was
+ * running and recorded the separation too. */
+static bool lost_network_too(const struct incident *i, qd_mask nodes)
+{
+	qd_mask lost = 0, lost_by = 0;
+
+	for_each_event (e, i) {
+		if (qd_has(nodes, e->data.writer) && (e->conditions & LACKS_DISK))
+			lost |= e->left;
+		else if (e->left & nodes)
+			lost_by |= qd_bit(e->data.writer);
+	}
+	return (lost & lost_by) != 0;
+}
+
+static void explain_condition(const struct incident *i, const struct cause *c, char *text)
+{
+	ADD(" %s %s from %s", kinds[c->kind].title, NAMES(c->nodes), START(c->event));
+	if (c->end_ms)
+		ADD(" to %s.", TIME(c->end_ms));
+	else
+		ADD("; no end is recorded.");
+	if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
+		ADD(" Its cluster network failed too.");
+}
+
+static void explain_request(const struct incident *i, const struct cause *c, char *text)
+{
+	const struct timeline_event *e = c->event;
+
+	if (event_is(e, "fence-requested "))
+		ADD(" Pacemaker, or another caller of fence_qdisk, asked %s to fence",
+		    NAME(e->data.writer));
+	else
+		ADD(" fence_node or fence_qdisk on %s fenced", NAME(e->data.writer));
+	ADD(" the member %s at %s.", NAMES(c->nodes), TIME(e->at_ms));
+}
+
+static void explain_heuristic(const struct incident *i, const struct cause *c, char *text)
+{
+	const struct qd_eventlog_event *e = &c->event->data;
+
+	/* The offset comes from the disk, and must not lead past the end of the text. */
+	ADD(" The heuristic \"%.*s\" failed on %s at %s.", e->detail.command_length,
+	    e->text + strnlen(e->text, e->detail.command_offset), NAMES(c->nodes), START(c->event));
+}
+
+static void explain_cause(const struct incident *i, const struct cause *c, char *text)
+{
+	switch (c->kind) {
+	case CAUSE_UNKNOWN:
+		explain_unknown(i, c, text);
+		break;
+	case CAUSE_BLACKOUT:
+		ADD(" Unknown: the records of all nodes end %s %s, as after a power failure or a disk outage.",
+		    c->event->unclean_start ? "at an unknown time before" : "at about",
+		    START(c->event));
+		break;
+	case CAUSE_PARTITION:
+		explain_partition(i, c, text);
+		break;
+	case CAUSE_DISK_OUTAGE:
+	case CAUSE_DISK_ACCESS:
+	case CAUSE_DISK_SLOW:
+	case CAUSE_DISK_SPLIT:
+	case CAUSE_STALL:
+	case CAUSE_COROSYNC:
+		explain_condition(i, c, text);
+		break;
+	case CAUSE_FENCE_REQUEST:
+		explain_request(i, c, text);
+		break;
+	case CAUSE_FENCE_DECISION:
+		explain_decision(i, c->event, text);
+		break;
+	case CAUSE_HEURISTIC:
+		explain_heuristic(i, c, text);
+		break;
+	case CAUSE_STOP:
+	case CAUSE_CLUSTER_STOP:
+		ADD(" qdiskd was stopped cleanly on %s at %s.", NAMES(c->nodes), START(c->event));
+		break;
+	}
+}
+
+/* Even if it is unknown why a node failed, it is known why qdiskd fenced it. */
+static void explain_other_decisions(const struct incident *i, const struct causes *all, char *text)
+{
+	for_each_node (id, causes_nodes(all, CAUSE_UNKNOWN) &
+				   ~causes_nodes(all, CAUSE_FENCE_DECISION)) {
+		const struct timeline_event *e = incident_event(i, id, "fencing-decided ");
+
+		if (e)
+			explain_decision(i, e, text);
+	}
+}
+
+/* ---- The effects ---- */
+
+void incident_period(const struct incident *i, uint64_t *ret_from_ms, uint64_t *ret_to_ms)
+{
+	uint64_t end_ms = i->to_ms;
+
+	/* Do not extend the period into the last moments, which no heartbeat can cover yet. */
+	if (i->timeline->now_ms > end_ms + 2 * (uint64_t)MARGIN_MS)
+		end_ms += MARGIN_MS;
+	*ret_from_ms = i->from_ms > MARGIN_MS ? i->from_ms - MARGIN_MS : 0;
+	*ret_to_ms = end_ms + 1;
+}
+
+/* Return true if the node's own records show that it was quorate throughout the incident. */
+static bool kept_quorum(const struct incident *i, uint32_t id)
+{
+	struct span span = { .to_ms = i->from_ms };
+	bool known = false;
+
+	while (node_span_next(i->timeline, id, QUORUM_STATE, i->to_ms + 1, &span)) {
+		if (span.conditions == IS_QUORATE)
+			known = true;
+		else if (span.conditions || span.from_ms + RECENT_MS < i->timeline->now_ms)
+			return false;
+	}
+	return known &&
+	       !incident_event(i, id, SILENCE REMOVAL "quorum-lost stopping corosync-lost ");
+}
+
+/*
+ * Describe a node's first loss of quorum. A daemon that starts without quorum has lost nothing. If
+ * other nodes have `kept` quorum, the loss is not worth a mention for a node that then went down.
+ */
+static void describe_quorum_loss(const struct incident *i, uint32_t id, qd_mask kept, char *text)
+{
+	const struct timeline_event *lost = NULL;
+
+	for_each_event (e, i) {
+		if (e->data.writer != id)
+			continue;
+		if (event_is_new_daemon(e) && lost)
+			break;
+		if (lost && (e->conditions & IS_QUORATE)) {
+			ADD(" %s had no quorum from %s to %s.", NAME(id), TIME(lost->at_ms),
+			    TIME(e->at_ms));
+			if ((lost->conditions & HAS_SLOW_DISK) &&
+			    !(lost->conditions & IN_DISK_OUTAGE))
+				ADD(" Its quorum disk was slow.");
+			return;
+		}
+		if (!lost && (e->conditions & IS_INQUORATE) &&
+		    (e->left || event_is(e, "quorum-lost ")))
+			lost = e;
+	}
+	if (lost && !(kept && incident_event(i, id, "last-heartbeat node-fenced ")))
+		ADD(" %s lost quorum at %s.", NAME(id), TIME(lost->at_ms));
+}
+
+/* Describe what the other nodes did to a node. Of repeated attempts, only the first is mentioned. */
+static void describe_removal(const struct incident *i, uint32_t id, char *text)
+{
+	const struct timeline_event *fenced = first_fencing(i, id), *e;
+
+	if ((e = incident_event(i, id, "fencing-failed ")))
+		ADD(" %s failed to fence %s at %s.", NAME(e->data.writer), NAME(id),
+		    TIME(e->at_ms));
+	else if (!fenced && !has_left(i, id) && (e = incident_event(i, id, "node-evicted ")))
+		ADD(" %s evicted %s at %s.", NAME(e->data.writer), NAME(id), TIME(e->at_ms));
+	if ((e = incident_event(i, id, "fence-confirmed ")))
+		ADD(" At %s, an administrator confirmed that %s was down.", TIME(e->at_ms),
+		    NAME(id));
+
+	/* The record may be much later than the fencing, if the node that ran the agent died. */
+	if (fenced)
+		ADD(" %s%s was %s no later than %s.", NAME(id),
+		    qd_has(incident_lost_earlier(i), id) ? ", which was lost earlier," : "",
+		    fenced->data.detail.reason == QD_FENCED_FABRIC ? "cut off from shared storage"
+								   : "fenced",
+		    TIME(fenced->at_ms));
+}
+
+static void describe_reaction(const struct incident *i, uint32_t id, char *text)
+{
+	const struct timeline_event *e;
+
+	if ((e = incident_event(i, id, "corosync-killed ")))
+		ADD(" %s killed its corosync at %s to prevent split brain.", NAME(id),
+		    TIME(e->at_ms));
+	if ((e = incident_event(i, id, "self-fenced ")))
+		ADD(" %s self-fenced at %s (\"%s\").", NAME(id), TIME(e->at_ms), e->data.text);
+	if (incident_event(i, id, "rejoining "))
+		ADD(" %s read its eviction and began to rejoin, without a reset.", NAME(id));
+}
+
+static void describe_effects(const struct incident *i, char *text)
+{
+	const qd_mask nodes = timeline_nodes(i->timeline);
+	const size_t before = strlen(text);
+	qd_mask kept = 0;
+
+	for_each_node (id, nodes)
+		kept |= kept_quorum(i, id) ? qd_bit(id) : 0;
+	if (kept)
+		ADD(" %s kept quorum.", NAMES(kept));
+	for_each_node (id, nodes)
+		describe_quorum_loss(i, id, kept, text);
+	if (strlen(text) == before)
+		ADD(" No loss of quorum is recorded.");
+	for_each_node (id, nodes) {
+		describe_removal(i, id, text);
+		describe_reaction(i, id, text);
+	}
+}
+
+/* ---- The remedy ---- */
+
+static void advise_on_disk(const struct incident *i, const struct cause *c, char *text)
+{
+	if (c->kind == CAUSE_DISK_SPLIT)
+		ADD(" Check whether the storage has split, or whether a path leads to a copy.");
+	else if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
+		ADD(" Check whether one cable, network adapter or switch carries both.");
+	else if (i->timeline->storage == STORAGE_FILE)
+		ADD(" Check the NFS server, the network to it and `journalctl -k`.");
+	else
+		ADD(" Check the storage, the paths to it and `journalctl -k`.");
+}
+
+static void advise(const struct incident *i, const struct cause *c, char *text)
+{
+	const char *names = NAMES(c->nodes);
+	const char *history =
+		host_is_proxmox() ? "journalctl -u pve-ha-crm" : "stonith_admin --history '*'";
+
+	switch (c->kind) {
+	case CAUSE_UNKNOWN:
+		if (daemon_restart(i, c) || is_silent_machine(i, c))
+			ADD(" Run `journalctl -u qdiskd` on %s.", names);
+		else if (is_silent_member(i, c))
+			ADD(" Run `qdisk-tool why` on %s.", names);
+		else
+			ADD(" See `%s` and the journal of %s (`journalctl -b -1 -e` after a reboot).",
+			    history, names);
+		break;
+	case CAUSE_BLACKOUT:
+		ADD(" Read each node's journal (`journalctl -b -1 -e` after a reboot).");
+		break;
+	case CAUSE_PARTITION:
+		if (c->unlinked)
+			ADD(" Check the cable, network adapter and switch port of %s.",
+			    NAMES(c->unlinked));
+		else
+			ADD(" Run `corosync-cfgtool -s` on each node; if corosync runs, check the switches and firewalls.");
+		break;
+	case CAUSE_DISK_OUTAGE:
+	case CAUSE_DISK_ACCESS:
+	case CAUSE_DISK_SLOW:
+	case CAUSE_DISK_SPLIT:
+		advise_on_disk(i, c, text);
+		break;
+	case CAUSE_FENCE_REQUEST:
+		ADD(" qdiskd is not told the reason; see `%s`.", history);
+		break;
+	case CAUSE_FENCE_DECISION:
+		if (c->event->data.detail.reason == QD_FENCE_REASON_UNREADABLE)
+			advise_on_disk(i, c, text);
+		else
+			ADD(" Find out why %s did not join; if it was booting, raise startup_fence_delay.",
+			    names);
+		break;
+	case CAUSE_HEURISTIC:
+		ADD(" Run the heuristic on %s to find out why it failed.", names);
+		break;
+	case CAUSE_STALL:
+		ADD(" Check whether %s was paused or overloaded.", names);
+		break;
+	case CAUSE_COROSYNC:
+		ADD(" Run `journalctl -u corosync` on %s.", names);
+		break;
+	case CAUSE_STOP:
+	case CAUSE_CLUSTER_STOP:
+		ADD(" None, if the stop was intended.");
+		break;
+	}
+}
+
+/*
+ * Return the cause to advise on. A node's lost link also explains the failure of its heuristic. A
+ * clean stop needs no remedy, so any other cause takes precedence.
+ */
+static const struct cause *cause_to_remedy(const struct causes *all)
+{
+	const struct cause *first = main_cause(all);
+
+	for (const struct cause *c = all->cause; c < all->cause + all->count; c++) {
+		if (c->kind == CAUSE_FENCE_DECISION)
+			return c;
+		if (first->kind == CAUSE_HEURISTIC && (c->unlinked & first->nodes))
+			return c;
+		if (first->kind == CAUSE_STOP || first->kind == CAUSE_CLUSTER_STOP)
+			first = c;
+	}
+	return first;
+}
+
+void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
+{
+	const struct cause *first;
+	struct causes all;
+
+	text[0] = '\0';
+	causes_find(i, &all);
+	first = main_cause(&all);
+	ADD("Cause:");
+	explain_cause(i, first, text);
+	for (const struct cause *c = all.cause; c < all.cause + all.count; c++) {
+		if (c != first)
+			explain_cause(i, c, text);
+	}
+	explain_other_decisions(i, &all, text);
+	ADD("\nEffect:");
+	describe_effects(i, text);
+	ADD("\nAction:");
+	advise(i, cause_to_remedy(&all), text);
+	if (incident_nodes(i, "fencing-failed ") & ~fenced_nodes(i))
+		ADD(" Test the fence devices with `qdisk-tool test-fence`.");
+	ADD("\n");
+}
