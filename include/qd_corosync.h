@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The state of the local corosync, as last observed by the adapter in qdiskd/io/corosync/. The engine
- * passes a snapshot of it to every step of the protocol.
+ * The state of the local corosync, as last observed by the adapter in qdiskd/io/corosync/. The
+ * engine passes a snapshot of it to every step of the protocol.
  *
  * The daemons send three kinds of message over CPG:
- *   - an echo proves to its sender that a vote has been or can be delivered (qdiskd/io/corosync/echo.h).
+ *   - an echo proves to its sender that a vote has been or can be delivered
+ *     (qdiskd/io/corosync/echo.h).
  *     It also tells the other daemons that the sender is running, and which quorum disk it uses. Each
  *     daemon therefore sends one in every membership, and whenever another daemon starts;
  *   - a liveness message is sent only while heartbeats are failing or missing, and distinguishes a

@@ -15,8 +15,8 @@
  *
  * The engine never blocks. It starts each I/O through struct qd_engine_ops, and its caller reports the
  * completion by calling a function in this header. qdiskd implements the operations with corosync,
- * the quorum disk and so on (qdiskd/daemon/engine_ops.c). The simulator (tests/sim) runs the same engine
- * in a simulated cluster.
+ * the quorum disk and so on (qdiskd/daemon/engine_ops.c). The simulator (tests/sim) runs the same
+ * engine in a simulated cluster.
  *
  * The engine has no locks, so all calls must come from one thread. Times are milliseconds of
  * CLOCK_BOOTTIME, except for wall_s, which is in seconds since 1970.

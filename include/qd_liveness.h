@@ -3,8 +3,8 @@
  * The liveness message, which a node sends over CPG to the other members of its partition. It lets
  * them distinguish a node that has lost the quorum disk from a node that is dead.
  *
- * qdisk-protocol(7), "Failure detection", specifies when it is sent. qdiskd/io/corosync/liveness_msg.c
- * encodes it.
+ * qdisk-protocol(7), "Failure detection", specifies when it is sent.
+ * qdiskd/io/corosync/liveness_msg.c encodes it.
  */
 #ifndef QD_LIVENESS_H
 #define QD_LIVENESS_H

@@ -27,7 +27,8 @@
  * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
  *
  * qdisk-protocol(7) specifies the protocol and gives the purpose of each rule. Each source file in
- * qdiskd/core/protocol/ begins by stating what it decides. include/qd_params.h derives the parameters.
+ * qdiskd/core/protocol/ begins by stating what it decides. include/qd_params.h derives the
+ * parameters.
  */
 #ifndef QD_PROTOCOL_H
 #define QD_PROTOCOL_H

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Log the beginning and the end of the problems that the table in daemon/status/health.c marks as logged,
- * with the text and the remedy that the status shows. Also find the settings in which nodes differ.
+ * Log the beginning and the end of the problems that the table in daemon/status/health.c marks as
+ * logged, with the text and the remedy that the status shows. Also find the settings in which nodes
+ * differ.
  */
 #include "monitor_cluster.h"
 

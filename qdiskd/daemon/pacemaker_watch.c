@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Follow the settings and the state of the local Pacemaker, without ever waiting for it.
  *
- * The helper program takes a survey (io/pacemaker/survey.h) as soon as Pacemaker has rewritten its CIB
- * file, which it does at its start and at every change of the configuration, and whenever
+ * The helper program takes a survey (io/pacemaker/survey.h) as soon as Pacemaker has rewritten its
+ * CIB file, which it does at its start and at every change of the configuration, and whenever
  * corosync's membership has changed. That survey comes before Pacemaker has reacted to the change,
  * so further ones follow until it has. The state of nodes and resources is not in the CIB file, so
  * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER".

@@ -218,7 +218,9 @@ static void history_poll(struct daemon *d, qd_mask nodes)
 	helper_start(d, &h->helper, FENCE_TASK_PROBE_HISTORY, h->node);
 }
 
-/* Tell the protocol how far Pacemaker is in fencing the separated nodes; see core/protocol/turn.c. */
+/*
+ * Tell the protocol how far Pacemaker is in fencing the separated nodes; see core/protocol/turn.c.
+ */
 static void progress_update(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;

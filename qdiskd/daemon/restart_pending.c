@@ -5,9 +5,9 @@
  *
  * First, a dry run of the installed program (qdiskd -n) finds and reserves the new disk, which the
  * main loop cannot do without blocking. The daemon then runs as before until all nodes have
- * requested the same restart and their own votes are a quorum; see core/protocol/coordinated_restart.c.
- * Finally it stops cleanly and starts with the new configuration. See qdisk-admin(7), "Coordinated
- * restart".
+ * requested the same restart and their own votes are a quorum; see
+ * core/protocol/coordinated_restart.c. Finally it stops cleanly and starts with the new
+ * configuration. See qdisk-admin(7), "Coordinated restart".
  *
  * A daemon that was started without the quorum disk restarts alone when the disk is back, so that the
  * disk passes all checks of an ordinary startup. See qdiskd(8), "Starting without the disk".

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* A model of corosync's CPG service, and of how the daemon's corosync thread uses it for liveness
- * messages. It follows qdiskd/io/corosync/cpg.c and qdiskd/io/corosync/thread.c, and uses the production
- * code in qdiskd/io/corosync/liveness_msg.c.
+ * messages. It follows qdiskd/io/corosync/cpg.c and qdiskd/io/corosync/thread.c, and uses the
+ * production code in qdiskd/io/corosync/liveness_msg.c.
  *
  * CPG messages share a queue with those of votequorum: they are delivered to every member, in the
  * order of sending, while the token circulates. Corosync rejects a message during the sync phase or

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The environment for the daemon code that applies a new configuration, restarts the daemon and
- * migrates to another disk. The simulator runs qdiskd/daemon/reload.c, qdiskd/daemon/restart_pending.c,
- * qdiskd/daemon/restart_exec.c and qdiskd/daemon/disk_migration.c unchanged. This file provides stubs for what
- * they call: configuration files, the clock, the log, the installed program and exec. */
+ * migrates to another disk. The simulator runs qdiskd/daemon/reload.c,
+ * qdiskd/daemon/restart_pending.c, qdiskd/daemon/restart_exec.c and qdiskd/daemon/disk_migration.c
+ * unchanged. This file provides stubs for what they call: configuration files, the clock, the log,
+ * the installed program and exec. */
 #include <errno.h>
 #include <inttypes.h>
 #include <setjmp.h>

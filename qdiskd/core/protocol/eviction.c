@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Eviction. The master publishes an eviction notice for a dead node in its own slot, and can ask
  * corosync to kill the node. A victim that reads the notice self-fences or begins a new
- * incarnation; see qdiskd/core/protocol/own_slot.c. Fencing follows in qdiskd/core/protocol/fence.c.
+ * incarnation; see qdiskd/core/protocol/own_slot.c. Fencing follows in
+ * qdiskd/core/protocol/fence.c.
  *
  * The master must not write to the victim's slot, because that write could be delayed and then
  * erase a voting mark that the victim has written since. The exception is a victim that runs CMAN's

@@ -2,8 +2,8 @@
 /* Internal interface between the protocol's source files.
  *
  * The files form layers, and appear here from the lowest to the highest. Each file calls only those
- * that come before it. qdiskd/core/protocol/step.c comes after all of them, and calls them in the order of
- * a step.
+ * that come before it. qdiskd/core/protocol/step.c comes after all of them, and calls them in the
+ * order of a step.
  *
  * Conventions for all functions: `s` is the protocol state, `in` is the input of the current
  * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to

@@ -3,9 +3,10 @@
  *
  * In a pair, fencing is the second arbiter: a node may vote without the disk once it has stopped its
  * peer. In a larger cluster, a majority of the nodes may. The vote guard enforces those rules
- * (qdiskd/core/guard/outage.c), so safety depends on nothing in this file. It decides when this node
- * announces outage mode, and when it casts the vote on that basis. qdiskd/core/protocol/race_order.c decides
- * which node of a pair fences first. See qdisk-protocol(7), "Outage mode". */
+ * (qdiskd/core/guard/outage.c), so safety depends on nothing in this file. It decides when this
+ * node announces outage mode, and when it casts the vote on that basis.
+ * qdiskd/core/protocol/race_order.c decides which node of a pair fences first. See
+ * qdisk-protocol(7), "Outage mode". */
 #include "internal.h"
 
 static bool is_pair(const struct qd_state *s)

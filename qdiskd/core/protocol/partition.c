@@ -13,8 +13,9 @@
  * With one-way packet loss, the master's corosync may form its membership late or never. The master
  * then ranks the partitions that the blocks show, without waiting for its own.
  *
- * The ranking only decides which partition has the first turn at fencing. qdiskd/core/protocol/turn.c
- * limits that turn, and this file chooses the partition that has the next one.
+ * The ranking only decides which partition has the first turn at fencing.
+ * qdiskd/core/protocol/turn.c limits that turn, and this file chooses the partition that has the
+ * next one.
  *
  * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
  * elected and nothing else: the voting marks alone keep two partitions from being quorate.

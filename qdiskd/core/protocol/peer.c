@@ -2,8 +2,8 @@
 /* Peer tracking. Derives each peer's state from its slot: new heartbeats, missed updates, new
  * incarnations and evictions, and whether the peer is up or has timed out.
  *
- * A timeout alone does not get a peer evicted; qdiskd/core/protocol/failure_detector.c decides that. See
- * qdisk-protocol(7), "Peer states". */
+ * A timeout alone does not get a peer evicted; qdiskd/core/protocol/failure_detector.c decides
+ * that. See qdisk-protocol(7), "Peer states". */
 #include "internal.h"
 
 bool peer_is_live_master(const struct qd_peer *m)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Limit the time for which the winner of a network partition may try to fence the other nodes.
  *
- * The ranking in qdiskd/core/protocol/partition.c can be wrong, for example if a node may query a fence
- * device but not switch it. The winner therefore only has a turn, which ends in three steps:
+ * The ranking in qdiskd/core/protocol/partition.c can be wrong, for example if a node may query a
+ * fence device but not switch it. The winner therefore only has a turn, which ends in three steps:
  *   1. After QD_TURN_MS, its partition withdraws the vote. Without quorum, neither the daemon nor
  *      Pacemaker starts another operation.
  *   2. The master keeps its role until the pending operations have ended, because they cannot be

@@ -20,7 +20,10 @@ struct problem_search;
 /** One row of the table. */
 struct problem_type {
 	const char *name; /* a stable interface */
-	/* Reports each occurrence in a snapshot; NULL if tools/client/status_reply.c finds the problem. */
+	/*
+	 * Reports each occurrence in a snapshot; NULL if tools/client/status_reply.c finds the
+	 * problem.
+	 */
 	void (*find)(struct problem_search *f);
 	bool logged;	      /* the daemon logs the problem; its finder then runs in every cycle */
 	uint32_t log_after_s; /* how long the problem must last before it is logged */

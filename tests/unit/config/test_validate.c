@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/io/config/validate.c, which checks that every field of a struct qd_config is safe to
- * use and that the configuration names a quorum disk. Also tests copying and comparison.
+ * Tests of qdiskd/io/config/validate.c, which checks that every field of a struct qd_config is safe
+ * to use and that the configuration names a quorum disk. Also tests copying and comparison.
  */
 #include "config_fixture.h"
 

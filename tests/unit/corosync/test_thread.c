@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of when the helper thread in io/corosync/thread.c sends messages and kills peers. The test runs
- * the thread's loop one pass at a time, and decides when a message returns. Corosync is a stub;
- * tests/integration/cluster/corosync/cs_adapter.sh uses the real one.
+ * Tests of when the helper thread in io/corosync/thread.c sends messages and kills peers. The test
+ * runs the thread's loop one pass at a time, and decides when a message returns. Corosync is a
+ * stub; tests/integration/cluster/corosync/cs_adapter.sh uses the real one.
  */
 #include <corosync/corotypes.h>
 #include <corosync/cfg.h>

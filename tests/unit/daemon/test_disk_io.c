@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* How daemon/disk_io.c counts and logs a series of I/O errors. The disk and the engine are stubs. */
+/*
+ * How daemon/disk_io.c counts and logs a series of I/O errors. The disk and the engine are stubs.
+ */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/core/engine/latency_monitor.c: when the engine logs that the quorum disk is slow or hangs, and
- * which latencies it records. The last tests cover restart requests in status blocks.
+ * Tests of qdiskd/core/engine/latency_monitor.c: when the engine logs that the quorum disk is slow
+ * or hangs, and which latencies it records. The last tests cover restart requests in status blocks.
  */
 #include "engine_fixture.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of fencing through Pacemaker (qdiskd/io/fence/by_pacemaker.c). They use a fake stonith_admin
- * whose output follows Pacemaker 2.1.5.
+ * Tests of fencing through Pacemaker (qdiskd/io/fence/by_pacemaker.c). They use a fake
+ * stonith_admin whose output follows Pacemaker 2.1.5.
  */
 #include "fence_fixture.h"
 

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of the one answer to "can Pacemaker on this node fence that node" (io/fence/pacemaker_devices.c).
- * Scripts stand in for the fencer; tests/integration/cluster has the same cases with the real one. */
+/*
+ * Tests of the one answer to "can Pacemaker on this node fence that node"
+ * (io/fence/pacemaker_devices.c). Scripts stand in for the fencer; tests/integration/cluster has
+ * the same cases with the real one.
+ */
 #include "agent_fixture.h"
 
 #include "io/system/libexec.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of what io/fence/probe.c reports about this node's network. The kernel's interfaces and routes
- * and corosync's addresses are stubs, and ping is a script.
+ * Tests of what io/fence/probe.c reports about this node's network. The kernel's interfaces and
+ * routes and corosync's addresses are stubs, and ping is a script.
  */
 #include "agent_fixture.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of the CRCs in qdiskd/core/format/envelope.c. A CRC of 0 is invalid, so the encoder must avoid
- * it and the decoder must reject it.
+ * Tests of the CRCs in qdiskd/core/format/envelope.c. A CRC of 0 is invalid, so the encoder must
+ * avoid it and the decoder must reject it.
  */
 #include "format_fixture.h"
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of qdiskd/core/format/notice.c: the encoding of eviction notices, and which slot they apply to.
- * See qdisk-format(5). */
+/*
+ * Tests of qdiskd/core/format/notice.c: the encoding of eviction notices, and which slot they apply
+ * to. See qdisk-format(5).
+ */
 #include <string.h>
 
 #include "../test.h"

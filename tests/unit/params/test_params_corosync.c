@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/core/params/corosync_checks.c, which compares the nodes, votes and quorum device settings in
- * cluster.conf with corosync's runtime configuration.
+ * Tests of qdiskd/core/params/corosync_checks.c, which compares the nodes, votes and quorum device
+ * settings in cluster.conf with corosync's runtime configuration.
  */
 #include "params_fixture.h"
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of the default values in qdiskd/core/params/params.c and qdiskd/core/params/corosync_checks.c, with and without a
- * running corosync. See qdisk-protocol(7), "Timeouts".
+ * Tests of the default values in qdiskd/core/params/params.c and
+ * qdiskd/core/params/corosync_checks.c, with and without a running corosync. See qdisk-protocol(7),
+ * "Timeouts".
  */
 #include "params_fixture.h"
 

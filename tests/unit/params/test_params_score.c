@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of the validation of heuristic scores, min_score and master_wins in qdiskd/core/params/params.c. */
+/*
+ * Tests of the validation of heuristic scores, min_score and master_wins in
+ * qdiskd/core/params/params.c.
+ */
 #include "params_fixture.h"
 
 static void heuristic(uint32_t score, const char *program)

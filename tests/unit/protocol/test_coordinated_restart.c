@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the coordinated restart (qdiskd/core/protocol/coordinated_restart.c): which nodes are waited for, and when
- * this node may stop. See qdisk-admin(7), "Coordinated restart". */
+/*
+ * Tests the coordinated restart (qdiskd/core/protocol/coordinated_restart.c): which nodes are
+ * waited for, and when this node may stop. See qdisk-admin(7), "Coordinated restart".
+ */
 #include "protocol_scene.h"
 
 #define REQUEST_DIGEST 0x77u

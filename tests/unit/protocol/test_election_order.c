@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests which bid a node acknowledges (qdiskd/core/protocol/election.c): the order of bidders, and bids
- * from another partition. See qdisk-protocol(7), "Election". */
+/*
+ * Tests which bid a node acknowledges (qdiskd/core/protocol/election.c): the order of bidders, and
+ * bids from another partition. See qdisk-protocol(7), "Election".
+ */
 #include "protocol_scene.h"
 
 static uint32_t acks(void)

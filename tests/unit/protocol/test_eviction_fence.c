@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when dead peers are fenced, how failures are retried, and how results are recorded
- * (qdiskd/core/protocol/fence.c and qdiskd/core/protocol/eviction.c). See qdisk-protocol(7), "Fencing". */
+ * (qdiskd/core/protocol/fence.c and qdiskd/core/protocol/eviction.c). See qdisk-protocol(7),
+ * "Fencing". */
 #include "protocol_scene.h"
 
 CASE(eviction_and_fencing_wait_for_quorum, master, m.stays_quorate = true, m.in.cs.quorate = false,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the failure detector (qdiskd/core/protocol/failure_detector.c): what counts as a sign of life, and when a
- * peer is declared dead. See qdisk-protocol(7), "Failure detection". */
+/*
+ * Tests the failure detector (qdiskd/core/protocol/failure_detector.c): what counts as a sign of
+ * life, and when a peer is declared dead. See qdisk-protocol(7), "Failure detection".
+ */
 #include "protocol_scene.h"
 
 enum { DEFAULT_TKO = 32, TOKEN_TICKS = TOKEN / INTERVAL }; /* the token timeout in intervals */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests what a node does when its own heartbeats stop (qdiskd/core/protocol/step.c and
- * qdiskd/core/protocol/own_slot.c): withdraw_timeout, heartbeat_timeout, resuming after a stall, and the next
- * incarnation. See qdisk-protocol(7), "Timeouts" and "Local slot". */
+ * qdiskd/core/protocol/own_slot.c): withdraw_timeout, heartbeat_timeout, resuming after a stall,
+ * and the next incarnation. See qdisk-protocol(7), "Timeouts" and "Local slot". */
 #include "protocol_scene.h"
 
 /* ---- withdraw_timeout ---- */

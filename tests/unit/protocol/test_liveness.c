@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests local liveness (qdiskd/core/protocol/liveness.c): liveness messages and acks, self-fencing and the
- * watchdog. See qdisk-protocol(7), "Failure detection" and "Self-fencing". */
+/*
+ * Tests local liveness (qdiskd/core/protocol/liveness.c): liveness messages and acks, self-fencing
+ * and the watchdog. See qdisk-protocol(7), "Failure detection" and "Self-fencing".
+ */
 #include "protocol_scene.h"
 
 enum { REPORT_DELAY = 7 * INTERVAL / 2, SELF_FENCE_DELAY = VOTE_LIFETIME };

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the texts, levels and formatting of the protocol's log messages (qdiskd/core/protocol/logmsg.c). */
+/*
+ * Tests the texts, levels and formatting of the protocol's log messages
+ * (qdiskd/core/protocol/logmsg.c).
+ */
 #include <syslog.h>
 
 #include "protocol_fixture.h"

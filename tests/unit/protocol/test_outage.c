@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests outage mode (qdiskd/core/protocol/outage.c): when a node announces it, when it votes on that
- * basis, and when it fences. The vote guard's part is tested in tests/unit/guard. See
- * qdisk-protocol(7), "Outage mode". */
+/*
+ * Tests outage mode (qdiskd/core/protocol/outage.c): when a node announces it, when it votes on
+ * that basis, and when it fences. The vote guard's part is tested in tests/unit/guard. See
+ * qdisk-protocol(7), "Outage mode".
+ */
 #include "protocol_scene.h"
 
 enum { LONG = 4 * VOTE_LIFETIME / INTERVAL }; /* in ticks; longer than any wait */

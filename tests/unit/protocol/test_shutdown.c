@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the clean shutdown (qdiskd/core/protocol/shutdown.c): withdraw the vote, unregister the quorum
- * device, write the shutdown record, and exit. See qdisk-protocol(7), "Shutdown". */
+/*
+ * Tests the clean shutdown (qdiskd/core/protocol/shutdown.c): withdraw the vote, unregister the
+ * quorum device, write the shutdown record, and exit. See qdisk-protocol(7), "Shutdown".
+ */
 #include "protocol_scene.h"
 
 CASE(shutdown_withdraws_vote_immediately, follower, event(QD_INPUT_STOP, 50), is(m.cast, 0),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when the daemon kills the local corosync because it may still count a cast from an older
- * membership or from the previous daemon (qdiskd/core/guard/vote.c). See qdisk-protocol(7), "Vote". */
+ * membership or from the previous daemon (qdiskd/core/guard/vote.c). See qdisk-protocol(7), "Vote".
+ * */
 #include "protocol_scene.h"
 
 /* Begin the sync phase of a new membership. Corosync waits for this node's answer. */

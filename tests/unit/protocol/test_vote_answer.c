@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests the vote with which a node answers a membership change (qdiskd/core/protocol/vote.c): when it
- * casts, when it withdraws, and how long it lets corosync wait. See qdisk-protocol(7), "Vote". */
+/*
+ * Tests the vote with which a node answers a membership change (qdiskd/core/protocol/vote.c): when
+ * it casts, when it withdraws, and how long it lets corosync wait. See qdisk-protocol(7), "Vote".
+ */
 #include "protocol_scene.h"
 
 /* Stop the master's heartbeats until it times out. */

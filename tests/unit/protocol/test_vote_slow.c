@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests that slow I/O has no effect on the vote until withdraw_timeout (qdiskd/core/protocol/vote.c).
- * The vote stays unchanged, or is cast if this node has a recent heartbeat.
- * See qdisk-protocol(7), "Vote". */
+/*
+ * Tests that slow I/O has no effect on the vote until withdraw_timeout
+ * (qdiskd/core/protocol/vote.c). The vote stays unchanged, or is cast if this node has a recent
+ * heartbeat. See qdisk-protocol(7), "Vote".
+ */
 #include "protocol_scene.h"
 
 CASE(vote_is_unchanged_while_write_is_in_flight, follower, tick_and_read(), is(requests(), 0),

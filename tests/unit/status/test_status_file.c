@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of qdiskd/daemon/status/file.c: readers always see a complete status file, and writing it never
- * blocks the daemon.
+ * Tests of qdiskd/daemon/status/file.c: readers always see a complete status file, and writing it
+ * never blocks the daemon.
  */
 #include "status_fixture.h"
 #include "io/system/log.h"

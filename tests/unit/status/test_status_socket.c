@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of the status socket in qdiskd/daemon/status/server.c: its permissions, and that idle, slow or
- * numerous clients cannot block the server. Two tests are skipped unless they run as root.
+ * Tests of the status socket in qdiskd/daemon/status/server.c: its permissions, and that idle, slow
+ * or numerous clients cannot block the server. Two tests are skipped unless they run as root.
  */
 #include "status_fixture.h"
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of qdiskd/tools/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its replies. */
+/*
+ * Tests of qdiskd/tools/tool/cmd_status.c: how qdisk-tool queries the daemon and displays its
+ * replies.
+ */
 #include "status_fixture.h"
 #include "tools/client/status_reply.h"
 #include "daemon/status/client.h"

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of how qdiskd/io/system starts threads, child processes and programs, and drops privileges. */
+/*
+ * Tests of how qdiskd/io/system starts threads, child processes and programs, and drops privileges.
+ */
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/capability.h>

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of io/system/guests.c, with real sockets. The names of virtual machines and of watchdog-mux need
- * root, so tests/integration/cluster/configuration/no_cluster_conf.sh covers those. */
+/*
+ * Tests of io/system/guests.c, with real sockets. The names of virtual machines and of watchdog-mux
+ * need root, so tests/integration/cluster/configuration/no_cluster_conf.sh covers those.
+ */
 #include "io/system/guests.h"
 
 #include <stddef.h>
