@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Log the beginning and the end of the problems that the table in daemon/status/health.c marks as
+ * Log the beginning and the end of the problems that the table in daemon/status/problem.c marks as
  * logged, with the text and the remedy that the status shows. Also find the settings in which nodes
  * differ.
  */

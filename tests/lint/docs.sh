@@ -194,7 +194,7 @@ check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/messages"
 
 # ---- The table of problems ----
 
-sed -n '/^const struct problem_type problem_types/,/^};/p' qdiskd/daemon/status/health.c | tr -d '\n' |
+sed -n '/^const struct problem_type problem_types/,/^};/p' qdiskd/daemon/status/problem.c | tr -d '\n' |
 	grep -oE '\{ "[^}]*' >"$dir/rows"
 cut -d '"' -f 2 "$dir/rows" >"$dir/problems"
 sed -n '/^\.Ss Problems/,/^\.El/p' man/qdisk-tool.8 >"$dir/entries"

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* A small JSON writer, and the status snapshot as JSON. See qdisk-tool(8), "JSON". */
+#include "facts.h"
+#include "prediction.h"
+#include "problem.h"
 #include "service.h"
+#include "verdict.h"
 #include "writer.h"
 
 #include "io/disk/device.h"
@@ -139,6 +143,15 @@ static void put_self(struct out *o, const struct status_snapshot *s)
 		    { "tko_up", s->timings.tko_up }, { "upgrade_wait", s->timings.upgrade_wait },
 		    { "master_wait", s->timings.master_wait });
 	put_close(o, '}');
+}
+
+/* The daemon assesses the cluster itself, so that its clients only have to print the result. */
+static void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms)
+{
+	const enum harm worst = put_predictions(o, s, now_ms);
+
+	put_verdict(o, s, now_ms, worst);
+	put_problems(o, s, now_ms);
 }
 
 static void put_votes(struct out *o, const struct status_snapshot *s, uint64_t now_ms)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The table of problems, from which the status, the metrics and the daemon's log take their
- * problems. It is defined in health.c. See qdisk-tool(8), "Problems".
+ * problems. See qdisk-tool(8), "Problems".
  */
 #ifndef QD_STATUS_PROBLEM_H
 #define QD_STATUS_PROBLEM_H
@@ -44,5 +44,10 @@ struct problem_search {
 		      const char *remedy);
 	void *arg; /* for `found` */
 };
+
+struct out;
+
+/** Add the member "problems", with up to STATUS_PROBLEMS_MAX entries. `now_ms` is CLOCK_BOOTTIME. */
+void put_problems(struct out *o, const struct status_snapshot *s, uint64_t now_ms);
 
 #endif

@@ -74,24 +74,4 @@ void put_text(struct out *o, const char *name, const char *text, size_t max);
 /** Add a set of nodes as an array of node IDs. */
 void put_mask(struct out *o, const char *name, qd_mask mask);
 
-/* ---- health.c. The functions are pure, and `now_ms` is CLOCK_BOOTTIME. ---- */
-
-/** Add "if_lost", "safe", "verdict" and "problems": the effect of a failure, and what is wrong. */
-void put_health(struct out *o, const struct status_snapshot *s, uint64_t now_ms);
-
-/** Return how long the current I/O has been in flight, in milliseconds; 0 if there is none. */
-uint64_t status_io_in_flight_ms(const struct status_snapshot *s, uint64_t now_ms);
-
-/**
- * Return a static string that describes a node's access to the quorum disk. For this node, it is
- * "ok", "FAILS" or "HANGS". For a peer, it is "ok", "FAILS" if the peer reports a disk failure,
- * "DOWN", or "?" if this node cannot read the disk itself or the peer has missed more than
- * STATUS_MISSED_MAX heartbeats.
- */
-const char *status_disk_text(const struct status_snapshot *s, const struct status_node *n,
-			     uint64_t now_ms);
-
-/** Return true if the vote was not withdrawn, but its last cast is older than device_timeout. */
-bool status_vote_expired(const struct status_snapshot *s, uint64_t now_ms);
-
 #endif

@@ -4,7 +4,7 @@
  * failure, what is wrong now, and what effect each possible failure would have.
  */
 #include "io/disk/device.h"
-#include "daemon/status/writer.h"
+#include "daemon/status/facts.h"
 #include "status_fixture.h"
 #include "tools/tool/cmd_status.h"
 
