@@ -24,7 +24,7 @@
  *   quorate set    the nodes that the master allows to cast the vote
  *   outage mode    the rules by which a node casts the vote without the quorum disk
  *
- * qdiskd/README explains these and the other concepts, with the reasons why they are safe.
+ * qdiskd/README has an index of these and the other concepts.
  *
  * qdisk-protocol(7) specifies the protocol and gives the purpose of each rule. Each source file in
  * qdiskd/core/protocol/ begins by stating what it decides. include/qd_params.h derives the

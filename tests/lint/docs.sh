@@ -368,6 +368,15 @@ sed -n '/^\.Sh PROPERTIES/,/^\.Sh /s/^\.It //p' man/qdisk-safety.7 >"$dir/man"
 sed -n 's/^Property: //p' tests/sim/properties.txt >"$dir/listed"
 same properties_in_qdisk_safety_7_have_tests man "$dir/man" properties.txt "$dir/listed"
 
+# ---- The index in qdiskd/README ----
+
+sed -nE '/^5\. /,$ { s/^    //; T; s/  +/|/gp }' qdiskd/README >"$dir/index"
+check index_has_rows test -s "$dir/index"
+while IFS='|' read -r concept file section; do
+	[ -e "$file" ] || [ -e "qdiskd/$file" ] || echo "$concept: $file does not exist"
+	grep -qxF ".Ss $section" man/qdisk-protocol.7 || echo "$concept: there is no section '$section'"
+done <"$dir/index" | none index_names_files_and_sections_that_exist
+
 # ---- The trusted code in qdisk-safety(7) ----
 
 # paths_man SUBSECTION: print the paths that the subsection lists, relative to the top directory.

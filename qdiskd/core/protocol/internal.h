@@ -8,7 +8,7 @@
  * Conventions for all functions: `s` is the protocol state, `in` is the input of the current
  * step, and actions and log messages are appended to `out`. `id` is a node ID from 1 to
  * QD_NODE_MAX, and `m` is the state of a peer. Times are in milliseconds of CLOCK_BOOTTIME. No
- * function blocks, performs I/O or allocates memory. qdiskd/README defines the concepts, such as
+ * function blocks, performs I/O or allocates memory. qdiskd/README indexes the concepts, such as
  * the voting mark and outage mode, and qdisk-protocol(7) specifies the protocol. */
 #ifndef QD_PROTOCOL_INTERNAL_H
 #define QD_PROTOCOL_INTERNAL_H
