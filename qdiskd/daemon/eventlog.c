@@ -19,6 +19,9 @@
 
 #define RETRY_MS 2000u /* delay before a failed write is retried */
 
+/* No daemon counts this far. Continuing from a higher number could wrap to 0, which is invalid. */
+#define NUMBER_MAX (UINT32_MAX / 2)
+
 /* ---- Startup ---- */
 
 /* Find the newest event, and load the sector that holds it so that its events are preserved. */
@@ -30,7 +33,7 @@ static void find_newest(struct eventlog_writer *writer, uint32_t node_id, const 
 	for (uint32_t i = 0; i < QD_EVENTLOG_EVENTS; i++) {
 		if (qd_event_decode(area + (size_t)i * QD_EVENT_BYTES,
 				    writer->target.disk->label.uuid, node_id, &e) == QD_EVENT_OK &&
-		    e.number > writer->number)
+		    e.number > writer->number && e.number <= NUMBER_MAX)
 			writer->number = e.number;
 	}
 	memcpy(writer->sector,

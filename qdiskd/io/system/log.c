@@ -252,6 +252,9 @@ int log_init(const struct log_options *options)
 	const char *journal = options->journal_path ? options->journal_path : LOG_JOURNAL_PATH;
 	const char *blackbox = options->blackbox_path ? options->blackbox_path : LOG_BLACKBOX_PATH;
 
+	/* A closed pipe or a file size limit must fail a write, and not end the process. */
+	(void)signal(SIGPIPE, SIG_IGN);
+	(void)signal(SIGXFSZ, SIG_IGN);
 	tzset(); /* read /etc/localtime now, because its disk may hang later */
 	memset(&self, 0, sizeof(self));
 	self.facility = LOG_LOCAL4;

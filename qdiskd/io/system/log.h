@@ -43,6 +43,7 @@ struct log_options {
 /**
  * Start logging to the blackbox and to syslog, with facility local4 and priority info, and also to
  * stderr if in the foreground. May be called before daemonizing; call log_apply() afterwards.
+ * The process ignores SIGPIPE and SIGXFSZ from then on.
  *
  * @return 0 or a negative errno
  */

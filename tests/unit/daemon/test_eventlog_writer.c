@@ -7,6 +7,7 @@
 
 #include "daemon/clock.h"
 #include "daemon/eventlog.h"
+#include "io/disk/discover.h"
 
 #define NODE	 2
 #define RETRY_MS 2000
@@ -32,6 +33,13 @@ int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
 	memcpy(sector, bytes, size);
 	in_flight = submit_result ? 0 : offset;
 	return submit_result;
+}
+
+int discover_read(const char *path, uint64_t offset, void *ret_bytes, size_t size)
+{
+	(void)path, (void)offset;
+	memcpy(ret_bytes, area, size);
+	return 0;
 }
 
 static void complete(int result)
@@ -88,6 +96,26 @@ TEST(full_queue_keeps_the_oldest_events_and_counts_the_others, setup)
 	for (uint32_t number = 1; number <= EVENTLOG_QUEUE; number++)
 		assert_true(stored(number, 0));
 	assert_true(stored(EVENTLOG_QUEUE + 1, 3));
+}
+
+static void store(uint32_t number)
+{
+	const struct qd_eventlog_event e = { .number = number, .writer = NODE, .node = NODE };
+
+	qd_event_encode(&e, disk.label.uuid,
+			area + (size_t)number % QD_EVENTLOG_EVENTS * QD_EVENT_BYTES);
+}
+
+TEST(highest_event_number_on_the_disk_does_not_end_the_daemon, setup)
+{
+	disk.label.has_ext = true;
+	disk.device.size = QD_EVENTLOG_END;
+	store(7);
+	store(UINT32_MAX);
+	is(eventlog_open(&writer, writer.target, NODE), 0);
+	put(1);
+	complete(0);
+	assert_true(stored(8, 0));
 }
 
 TEST(new_sector_holds_no_copies_of_older_events, setup)

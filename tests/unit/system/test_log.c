@@ -8,6 +8,7 @@
 #include <errno.h>
 #include <signal.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -290,6 +291,26 @@ TEST(blackbox_keeps_debug_lines, log_running)
 	assert_int_equal(log_dump(dump_path), 0);
 	assert_true(file_has(dump_path, "only in the recorder"));
 	assert_true(log_dump("/no/such/dir/x") < 0);
+}
+
+TEST(file_size_limit_on_stderr_does_not_end_the_process, log_setup)
+{
+	const struct rlimit nothing = { 0, 0 };
+	int status;
+	const pid_t pid = fork();
+
+	if (pid == 0) {
+		if (!freopen(dump_path, "w", stderr))
+			_exit(1);
+		init(/* foreground */ true, /* debug */ false);
+		if (setrlimit(RLIMIT_FSIZE, &nothing) != 0)
+			_exit(1);
+		log_line(LOG_INFO, "beyond the limit");
+		_exit(0);
+	}
+	is(waitpid(pid, &status, 0), pid);
+	init(false, false); /* for the teardown */
+	is(status, 0);
 }
 
 TEST(logging_works_without_a_blackbox, log_setup)
