@@ -30,6 +30,8 @@ static int ask(int fd, const struct sockaddr_un *address, const char *request, c
 	if (n < 0)
 		return -errno;
 	ret_reply[n] = '\0';
+	if (strcmp(ret_reply, STATUS_TOO_LARGE) == 0)
+		return -EMSGSIZE;
 	return n == 0 ? -EPIPE : (int)n;
 }
 
@@ -72,6 +74,9 @@ const char *tool_ask_error(int error)
 		       "'systemctl status qdiskd'";
 	case -ETIMEDOUT:
 		return "qdiskd does not respond; see 'journalctl -u qdiskd'";
+	case -EMSGSIZE:
+		return "qdiskd is running, but its status is too large to send; use "
+		       "'corosync-quorumtool' instead, and report this as a bug";
 	case -EPIPE:
 	case -EBADMSG:
 		return "no valid reply was received; check that a compatible qdiskd is running";

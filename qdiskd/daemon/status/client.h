@@ -13,7 +13,8 @@
  * @param timeout_ms  limit for each of connecting, sending and receiving
  * @param[out] ret_reply  buffer of `size` bytes for the NUL-terminated reply
  * @return the length of the reply; -ENOENT or -ECONNREFUSED if no daemon is running; -EPIPE if the
- *         daemon closed the connection; -EACCES, -ETIMEDOUT, -ENAMETOOLONG or another -errno
+ *         daemon closed the connection; -EMSGSIZE if its status does not fit into a reply;
+ *         -EACCES, -ETIMEDOUT, -ENAMETOOLONG or another -errno
  */
 int tool_ask(const char *path, const char *request, unsigned timeout_ms, char *ret_reply,
 	     size_t size);

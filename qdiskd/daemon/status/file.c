@@ -3,7 +3,6 @@
 #include "server.h"
 #include "writer.h"
 
-#include <assert.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -39,7 +38,6 @@ size_t status_text(const struct status_snapshot *snapshot, char *ret_text, size_
 	char when[32] = "";
 	struct tm tm;
 
-	assert(size >= STATUS_TEXT_MAX);
 	if (localtime_r(&wall, &tm))
 		(void)strftime(when, sizeof(when), "%a %b %e %H:%M:%S %Y", &tm); /* as ctime(3) */
 	put(&o, "Time Stamp: %s\nNode ID: %u\n", when, s->node_id);

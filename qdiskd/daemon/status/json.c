@@ -415,7 +415,6 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 {
 	struct out o = { .text = ret_text, .size = size };
 
-	assert(size >= STATUS_REPLY_MAX);
 	put_open(&o, NULL, '{');
 	put_self(&o, snapshot);
 	put_health(&o, snapshot, now_ms);
@@ -429,5 +428,9 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 	put_rest(&o, snapshot, now_ms);
 	put_close(&o, '}');
 	put(&o, "\n");
+	if (o.overflow) {
+		o.used = 0;
+		put(&o, STATUS_TOO_LARGE);
+	}
 	return o.used;
 }

@@ -42,6 +42,9 @@
 #define STATUS_WINDOW_REASON_LEN 80 /* size of maintenance_reason, including the NUL */
 #define STATUS_FENCE_BY_LEN	 32 /* size of status_fencing.by, including the NUL */
 
+/** The reply that replaces a status that does not fit. */
+#define STATUS_TOO_LARGE "{\"error\": \"the status is too large\"}\n"
+
 /** What users other than root see in place of a reason that may quote the configuration. */
 #define STATUS_REASON_FOR_ROOT "run 'qdisk-tool status' as root to see the reason"
 
@@ -311,7 +314,8 @@ void status_redact_command(char command[QD_PROGRAM_LEN]);
  * failure. The result is NUL-terminated, valid UTF-8. Long strings are truncated. This function is
  * pure. See qdisk-tool(8), "JSON".
  *
- * @param size  size of `ret_text`; at least STATUS_REPLY_MAX
+ * @param size  size of `ret_text`; at least that of STATUS_TOO_LARGE, which is the result if the
+ *              status does not fit
  * @return the length of the text
  */
 size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char *ret_text,
@@ -356,7 +360,7 @@ void status_file_close(struct status_file *f);
 /**
  * Format the snapshot as CMAN's qdiskd did. This function is pure, except for the time zone.
  *
- * @param size  size of `ret_text`; at least STATUS_TEXT_MAX
+ * @param size  size of `ret_text`; STATUS_TEXT_MAX is enough for any snapshot
  * @return the length of the text
  */
 size_t status_text(const struct status_snapshot *snapshot, char *ret_text, size_t size);

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Build a text in a fixed buffer, for the status_file and for the JSON of the daemon and the tools.
- * All inputs have a bounded size, so running out of space is a bug and fails an assertion.
+ * A lack of space must not end the daemon, so it is only recorded, for the caller to check.
  */
 #ifndef QD_STATUS_WRITER_H
 #define QD_STATUS_WRITER_H
 
-#include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
 
@@ -17,9 +16,10 @@ struct out {
 	char *text;
 	size_t used, size; /* in bytes; `used` excludes the terminating NUL */
 	unsigned depth;	   /* number of open JSON objects and arrays */
+	bool overflow;	   /* some text did not fit, so the result is incomplete */
 };
 
-/** Append formatted text. */
+/** Append formatted text. If it does not fit, set `overflow` instead. */
 __attribute__((format(printf, 2, 3))) static inline void put(struct out *o, const char *format, ...)
 {
 	va_list ap;
@@ -28,9 +28,10 @@ __attribute__((format(printf, 2, 3))) static inline void put(struct out *o, cons
 	va_start(ap, format);
 	n = vsnprintf(o->text + o->used, o->size - o->used, format, ap);
 	va_end(ap);
-	assert(n >= 0);
-	assert((size_t)n < o->size - o->used);
-	o->used += (size_t)n;
+	if (n >= 0 && (size_t)n < o->size - o->used)
+		o->used += (size_t)n;
+	else
+		o->overflow = true;
 }
 
 /*

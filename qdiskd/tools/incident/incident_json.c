@@ -2,6 +2,7 @@
 /* Writes incidents as JSON; see incident_json.h. */
 #include "incident_json.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 
@@ -19,6 +20,7 @@
 static void element_end(struct out *o, FILE *out)
 {
 	put_close(o, '}');
+	assert(!o->overflow); /* one element has a bounded size */
 	(void)fwrite(o->text, 1, o->used - 1, out);
 	o->used = 0;
 	put(o, "}");

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Prints the result of `qdisk-tool check` as text or as JSON. */
+#include <assert.h>
+
 #include "cmd_check.h"
 
 #include "tools/client/text.h"
@@ -122,5 +124,6 @@ void tool_check_json(const struct check_inputs *inputs, const struct check_repor
 	put_numbers(o, { "votes", p->votes }, { "nodes", p->node_count });
 	tool_findings_json(o, report);
 	put_close(o, '}');
+	assert(!o->overflow); /* all inputs have a bounded size */
 	(void)fprintf(out, "%s\n", text);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Prints the progress and the results of `qdisk-tool test-disk`, as text or as JSON. */
+#include <assert.h>
 #include <inttypes.h>
 
 #include "cmd_check.h"
@@ -173,5 +174,6 @@ void test_disk_json(const struct test_disk_results *m, FILE *out)
 		    { "suitable_token_ms", m->result.token_ms });
 	tool_findings_json(o, &m->result.report);
 	put_close(o, '}');
+	assert(!o->overflow); /* all inputs have a bounded size */
 	(void)fprintf(out, "%s\n", text);
 }

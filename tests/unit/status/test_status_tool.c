@@ -77,6 +77,41 @@ TEST(tool_queries_the_daemon_and_displays_the_whole_reply, setup)
 	free(text);
 }
 
+/* No snapshot is known to exceed a real reply, so this handler offers less room. */
+static size_t cramped_status(void *arg, const char *request, bool root, char *ret_text, size_t size)
+{
+	(void)arg, (void)request, (void)root, (void)size;
+	return status_json(&snapshot, NOW_MS, ret_text, 1000);
+}
+
+TEST(status_that_is_too_large_is_an_error_for_the_client, setup)
+{
+	int first, second;
+	pid_t server;
+
+	status_on_request(status, cramped_status, NULL);
+	server = server_fork();
+	first = tool_ask(socket_path, "cramped", 20000, reply, sizeof(reply));
+	second = tool_ask(socket_path, "status", 20000, reply, sizeof(reply));
+	(void)kill(server, SIGKILL);
+	is(first, -EMSGSIZE);
+	has(tool_ask_error(first), "too large");
+	assert_true(second > 1000);
+}
+
+TEST(status_is_either_complete_or_an_error_in_a_buffer_of_any_size, setup)
+{
+	const size_t length = status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+
+	for (size_t size = sizeof(STATUS_TOO_LARGE); size <= length; size++) {
+		reply[size] = '#';
+		is(status_json(&snapshot, NOW_MS, reply, size), strlen(STATUS_TOO_LARGE));
+		assert_string_equal(reply, STATUS_TOO_LARGE);
+		is(reply[size], '#');
+	}
+	is(status_json(&snapshot, NOW_MS, reply, length + 1), length);
+}
+
 TEST(tool_shows_fencing_operations_and_their_agents, setup)
 {
 	snapshot_fences();
