@@ -289,9 +289,12 @@ endef
 sanitized := SANITIZE=address,undefined CFLAGS='-O1 -g1'
 sanitize_build = $(Q)$(build) $(sanitized) tests >/dev/null
 define lint_sanitize
-	$(sanitize_build)
-	$(Q)$(submake) $(sanitized) check TESTS='unit sim'
+	$(lint_sanitize-unit)
+	$(lint_sanitize-sim)
 endef
+lint_sanitize-unit = $(Q)$(submake) $(sanitized) check TESTS=unit
+# Like the static parts, this one can run beside tests, with the lowest priority.
+lint_sanitize-sim = $(Q)$(submake) $(sanitized) check TESTS=sim
 
 # ---- The manual as HTML ----
 
@@ -412,7 +415,8 @@ help:
 	@echo '  check-debian13  test the packages on fresh machines with systemd: setup, reboots, power cuts, upgrades'
 	@echo '  check-release   follow the README of the source archive on two bare Debian 13 machines'
 	@echo '  lint            check formatting, warnings, scripts and manual pages, and run analyzers and sanitizers'
-	@echo '                  LINT= selects: gcc static (format c text) sanitize; not by default: memory workflow el9'
+	@echo '                  LINT= selects: gcc static (format c text) sanitize (sanitize-unit sanitize-sim);'
+	@echo '                  not by default: memory workflow el9'
 	@echo '  coverage        print the line coverage of check; TESTS= selects as for check'
 	@echo '  tests           only build the test programs; FUZZ=1 builds the fuzz targets instead'
 	@echo '  traces          regenerate the reference traces of the simulator in tests/sim/traces'

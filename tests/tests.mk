@@ -109,7 +109,10 @@ rotation_2 := disk/outage configuration/coordinated_restart manual/troubleshooti
 rotation = $(foreach g,$(1),$(rotation_$g:%=tests/integration/cluster/%.sh))
 # The time of the last commit is the default, so that a failure can be repeated.
 rotation_seed = $(or $(SEED),$(shell git log -1 --format=%ct 2>/dev/null || date +%Y%m%d))
-check_rotated = $(call rotation,$(shell expr $(rotation_seed) / 7 % 3)) $(filter-out $(call rotation,0 1 2),$(check_cluster))
+# These are long too, and begin early so that no lane is left running alone at the end.
+check_long := $(patsubst %,tests/integration/cluster/%.sh,fencing/startup_wait fencing/shared_network random/random_faults)
+check_rotated = $(call rotation,$(shell expr $(rotation_seed) / 7 % 3)) $(check_long) \
+	$(filter-out $(call rotation,0 1 2) $(check_long),$(check_cluster))
 # What users run first, and the main guarantees, on real corosync. The longest script comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
 	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data cman/cman_tool_single)
@@ -160,7 +163,7 @@ ifeq ($(TESTS),)
 else
   selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(filter $B/%,$t) $(if $(filter $T/unit/%,$t),,$(helpers) $T/sim)))
   selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) $(quiet) \
-	$(if $(filter mutants,$(TESTS)),-t 7200) $(foreach t,$(TESTS),$(if $(suite_$t),$(suite_$t) -j 1,$t))
+	$(if $(SANITIZE)$(filter mutants,$(TESTS)),-t 7200) $(foreach t,$(TESTS),$(if $(suite_$t),$(suite_$t) -j 1,$t))
 endif
 
 # `check` is for interactive use and takes five minutes on two CPUs. `check-all` runs everything
