@@ -377,6 +377,13 @@ while IFS='|' read -r concept file section; do
 	grep -qxF ".Ss $section" man/qdisk-protocol.7 || echo "$concept: there is no section '$section'"
 done <"$dir/index" | none index_names_files_and_sections_that_exist
 
+# ---- The events that "qdisk-tool why" evaluates ----
+
+sed -nE '/^.Sh EVENTS/,/^.Sh /s/^.It Li //p' man/qdiskd.8 | tr -s ', ' '\n' >"$dir/events"
+grep -F "X(EVENT_" qdiskd/tools/incident/event_kind.h | cut -d \" -f 2 >"$dir/evaluated"
+grep -vxFf "$dir/events" "$dir/evaluated" | diff - <(echo last-heartbeat) |
+	none evaluated_events_are_documented
+
 # ---- The trusted code in qdisk-safety(7) ----
 
 # paths_man SUBSECTION: print the paths that the subsection lists, relative to the top directory.

@@ -15,18 +15,20 @@
 #define SERIES_MIN 5u
 
 /* What follows these events on a node may be their consequence, and is not taken for a cause. */
-#define VERDICT REMOVAL "node-dead fence-requested corosync-killed self-fenced "
+#define VERDICT                                                                      \
+	(REMOVAL | EVENT_NODE_DEAD | EVENT_FENCE_REQUESTED | EVENT_COROSYNC_KILLED | \
+	 EVENT_SELF_FENCED)
 
 /* The conditions of a node that can cause an incident, and the events that begin them. */
 static const struct {
 	enum cause_kind kind;
 	uint32_t condition;
-	const char *names;
+	event_mask events;
 } faults[] = {
-	{ CAUSE_STALL, 0, "stalled " },
-	{ CAUSE_COROSYNC, LACKS_COROSYNC, "corosync-lost " },
-	{ CAUSE_DISK_ACCESS, LACKS_DISK, "disk-hangs disk-errors disk-lost " },
-	{ CAUSE_DISK_SLOW, HAS_SLOW_DISK, "disk-slow " },
+	{ CAUSE_STALL, 0, EVENT_STALLED },
+	{ CAUSE_COROSYNC, LACKS_COROSYNC, EVENT_COROSYNC_LOST },
+	{ CAUSE_DISK_ACCESS, LACKS_DISK, EVENT_DISK_HANGS | EVENT_DISK_ERRORS | EVENT_DISK_LOST },
+	{ CAUSE_DISK_SLOW, HAS_SLOW_DISK, EVENT_DISK_SLOW },
 };
 
 static uint64_t start_ms(const struct cause *c)
@@ -62,7 +64,7 @@ static uint64_t condition_end_ms(const struct timeline *s, const struct timeline
 	for (const struct timeline_event *e = from; e < s->event + s->count; e++) {
 		if (e->data.writer != from->data.writer || !e->data.number)
 			continue;
-		if (event_is(e, "started ") || (e->conditions & HAS_ENDED))
+		if (event_is(e, EVENT_STARTED) || (e->conditions & HAS_ENDED))
 			return 0;
 		if (!(e->conditions & condition))
 			return e->at_ms;
@@ -78,22 +80,23 @@ static struct cause fault_of(const struct timeline *s, const struct timeline_eve
 	struct cause c = { .nodes = qd_bit(e->data.node), .event = e };
 
 	for (size_t n = 0; n < sizeof(faults) / sizeof(faults[0]); n++) {
-		if (event_is(e, faults[n].names)) {
+		if (event_is(e, faults[n].events)) {
 			c.kind = faults[n].kind;
 			c.end_ms = condition_end_ms(s, e, faults[n].condition);
 		}
 	}
-	if (event_is(e, "heuristic-down ")) {
+	if (event_is(e, EVENT_HEURISTIC_DOWN)) {
 		c.kind = CAUSE_HEURISTIC;
 		c.end_ms = e->recovered_ms;
 	}
-	if (event_is(e, "disk-split "))
+	if (event_is(e, EVENT_DISK_SPLIT))
 		c.kind = CAUSE_DISK_SPLIT;
-	if (event_is(e, "node-dead ") && e->data.detail.reason == QD_DEAD_PATH_TIMEOUT)
+	if (event_is(e, EVENT_NODE_DEAD) && e->data.detail.reason == QD_DEAD_PATH_TIMEOUT)
 		c.kind = CAUSE_DISK_ACCESS;
 
 	/* A request for a node that has left the membership is a consequence of its leaving. */
-	if (event_is(e, "fence-requested fence-reported ") && qd_has(e->data.members, e->data.node))
+	if (event_is(e, EVENT_FENCE_REQUESTED | EVENT_FENCE_REPORTED) &&
+	    qd_has(e->data.members, e->data.node))
 		c.kind = CAUSE_FENCE_REQUEST;
 	if (c.kind == CAUSE_UNKNOWN || (e->conditions & HAS_ENDED))
 		c.event = NULL;
@@ -102,9 +105,9 @@ static struct cause fault_of(const struct timeline *s, const struct timeline_eve
 
 static bool is_effect_of_score(const struct timeline_event *e)
 {
-	if (event_is(e, "self-fenced "))
+	if (event_is(e, EVENT_SELF_FENCED))
 		return e->data.detail.reason == QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
-	return event_is(e, "vote-lost ") &&
+	return event_is(e, EVENT_VOTE_LOST) &&
 	       e->data.detail.reason == QD_EVENT_REASON(QD_REASON_OUTRANKED);
 }
 
@@ -114,12 +117,13 @@ static bool is_effect_of_score(const struct timeline_event *e)
  */
 static bool is_hang_before_death(const struct incident *i, const struct cause *c)
 {
-	const struct timeline_event *hang = c->event,
-				    *last = incident_event(i, hang->data.node, "last-heartbeat ");
+	const struct timeline_event *hang = c->event;
+	const struct timeline_event *last =
+		incident_event(i, hang->data.node, EVENT_LAST_HEARTBEAT);
 
-	return event_is(hang, "disk-hangs ") && !c->end_ms && last &&
-	       last == incident_event(i, hang->data.node, SILENCE REMOVAL) &&
-	       !incident_event(i, hang->data.node, "disk-lost ") &&
+	return event_is(hang, EVENT_DISK_HANGS) && !c->end_ms && last &&
+	       last == incident_event(i, hang->data.node, SILENCE | REMOVAL) &&
+	       !incident_event(i, hang->data.node, EVENT_DISK_LOST) &&
 	       (last->at_ms > hang->at_ms || (hang->conditions & HAS_SLOW_DISK));
 }
 
@@ -142,7 +146,7 @@ static bool did_harm(const struct incident *i, const struct cause *c)
 			if (own && is_effect_of_score(e))
 				return true;
 		} else if ((event_losses(e) & c->nodes) ||
-			   (own && event_is(e, "vote-lost quorum-lost "))) {
+			   (own && event_is(e, EVENT_VOTE_LOST | EVENT_QUORUM_LOST))) {
 			return true;
 		}
 	}
@@ -173,14 +177,14 @@ static struct cause first_fault(const struct incident *i, uint32_t id, bool harm
 /* Return the node's first fault, which did no harm. A series of late requests is a slow disk. */
 static struct cause harmless_fault(const struct incident *i, uint32_t id)
 {
-	const struct timeline_event *slow = incident_event(i, id, "disk-slow ");
+	const struct timeline_event *slow = incident_event(i, id, EVENT_DISK_SLOW);
 	struct cause c = first_fault(i, id, /* harmful */ false, /* outage */ false);
 	uint32_t late = 0;
 
 	for_each_event (e, i)
-		late += e->data.node == id && event_is(e, "disk-answers ");
+		late += e->data.node == id && event_is(e, EVENT_DISK_ANSWERS);
 	if (c.kind == CAUSE_DISK_ACCESS && slow && late >= SERIES_MIN &&
-	    !incident_event(i, id, "disk-errors disk-lost ")) {
+	    !incident_event(i, id, EVENT_DISK_ERRORS | EVENT_DISK_LOST)) {
 		c.kind = CAUSE_DISK_SLOW;
 		c.end_ms = condition_end_ms(i->timeline, slow, HAS_SLOW_DISK);
 	}
@@ -193,7 +197,7 @@ static struct cause fence_decision(const struct incident *i, uint32_t id)
 	for_each_event (e, i) {
 		const uint8_t reason = e->data.detail.reason;
 
-		if (e->data.node == id && event_is(e, "fencing-decided ") &&
+		if (e->data.node == id && event_is(e, EVENT_FENCING_DECIDED) &&
 		    (reason == QD_FENCE_REASON_ABSENT || reason == QD_FENCE_REASON_UNREADABLE))
 			return (struct cause){ .kind = CAUSE_FENCE_DECISION,
 					       .nodes = qd_bit(id),
@@ -211,9 +215,9 @@ static uint64_t outage_end_ms(const struct timeline *s, const struct timeline_ev
 
 	for (const struct timeline_event *e = from; e < s->event + s->count; e++) {
 		/* After a start, a recovery may belong to a later outage. */
-		if (event_is(e, "started ") || (own_ms && e->at_ms >= own_ms))
+		if (event_is(e, EVENT_STARTED) || (own_ms && e->at_ms >= own_ms))
 			break;
-		if (event_is(e, "disk-answers disk-errors-over "))
+		if (event_is(e, EVENT_DISK_ANSWERS | EVENT_DISK_ERRORS_OVER))
 			return e->at_ms;
 	}
 	return own_ms;
@@ -226,7 +230,7 @@ static uint64_t outage_end_ms(const struct timeline *s, const struct timeline_ev
 static qd_mask outage_nodes(const struct timeline_event *first, const struct timeline_event *outage)
 {
 	const bool began_late = !(first->conditions & IN_DISK_OUTAGE) &&
-				event_is(outage, "disk-lost-for-all ") &&
+				event_is(outage, EVENT_DISK_LOST_FOR_ALL) &&
 				outage->at_ms > first->at_ms + PARTITION_MS;
 
 	return (began_late ? outage : first)->data.members | qd_bit(outage->data.writer);
@@ -265,7 +269,7 @@ static bool separation_is_mutual(const struct incident *i, const struct timeline
 		if (o->data.writer != id || o->at_ms > e->at_ms + PARTITION_MS)
 			continue;
 		if (qd_has(o->left, e->data.writer) ||
-		    (event_is(o, "corosync-killed ") && o->data.detail.reason))
+		    (event_is(o, EVENT_COROSYNC_KILLED) && o->data.detail.reason))
 			return true;
 	}
 	return false;
@@ -274,7 +278,8 @@ static bool separation_is_mutual(const struct incident *i, const struct timeline
 /* Return true if node `id` was still writing heartbeats, with a working corosync, at about `e`. */
 static bool ran_when_it_left(const struct incident *i, const struct timeline_event *e, uint32_t id)
 {
-	const struct timeline_event *dead = incident_event(i, id, "node-dead node-timed-out ");
+	const struct timeline_event *dead =
+		incident_event(i, id, EVENT_NODE_DEAD | EVENT_NODE_TIMED_OUT);
 
 	if (dead && dead < e)
 		return false;
@@ -289,9 +294,9 @@ static qd_mask nodes_without_link(const struct incident *i, const struct timelin
 	/* The probes start before corosync reports the split, and so before the incident begins. */
 	for (const struct timeline_event *e = i->timeline->event;
 	     e <= &i->timeline->event[i->last] && e->at_ms < split->at_ms + PARTITION_MS; e++) {
-		if (event_is(e, "link-lost ") && e->at_ms + PARTITION_MS > split->at_ms)
+		if (event_is(e, EVENT_LINK_LOST) && e->at_ms + PARTITION_MS > split->at_ms)
 			nodes |= qd_bit(e->data.node);
-		else if (e < split && (e->joined || event_is(e, "started ")))
+		else if (e < split && (e->joined || event_is(e, EVENT_STARTED)))
 			nodes &= ~qd_bit(e->data.writer);
 	}
 	return nodes;
@@ -306,7 +311,7 @@ static struct cause partition(const struct incident *i, qd_mask excused)
 		if (qd_has(excused, e->data.writer))
 			continue;
 		for_each_node (id, e->left & ~excused) {
-			const struct timeline_event *dead = incident_event(i, id, "node-dead ");
+			const struct timeline_event *dead = incident_event(i, id, EVENT_NODE_DEAD);
 
 			if (!separation_is_mutual(i, e, id) && !ran_when_it_left(i, e, id))
 				continue;
@@ -332,7 +337,7 @@ static struct cause stops(const struct incident *i)
 	struct cause c = { .kind = CAUSE_STOP };
 
 	for_each_event (e, i) {
-		if (!event_is(e, "stopping "))
+		if (!event_is(e, EVENT_STOPPING))
 			continue;
 		c.event = c.event ? c.event : e;
 		c.nodes |= qd_bit(e->data.node);
@@ -357,13 +362,13 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 	/* A partition explains that a node is fenced, but not that it fails. Pacemaker fences without
 	 * telling qdiskd, which finds the node dead first and learns of the fencing afterward. */
 	if (qd_has(causes_nodes(all, CAUSE_PARTITION), id)) {
-		const bool removed = incident_event(i, id, "node-fenced ") ||
-				     (verdict && !event_is(verdict, "node-dead "));
+		const bool removed = incident_event(i, id, EVENT_NODE_FENCED) ||
+				     (verdict && !event_is(verdict, EVENT_NODE_DEAD));
 
 		return outage || removed ? NULL : silence;
 	}
-	if (incident_event(i, id, "stopping ")) {
-		const bool confirmed = verdict && event_is(verdict, "fence-confirmed ");
+	if (incident_event(i, id, EVENT_STOPPING)) {
+		const bool confirmed = verdict && event_is(verdict, EVENT_FENCE_CONFIRMED);
 
 		return silence || confirmed ? silence : verdict;
 	}
@@ -396,7 +401,7 @@ static bool ended_together(const struct incident *i, qd_mask nodes)
 		if (qd_has(nodes, e->data.node) && (e->unclean_start || event_is(e, SILENCE)) &&
 		    node_kept_running(i->timeline, e->data.node, e))
 			return false;
-		if (event_is(e, "started "))
+		if (event_is(e, EVENT_STARTED))
 			restarted |= qd_bit(e->data.writer);
 		if (e->data.number && event_losses(e) && !qd_has(restarted, e->data.writer))
 			return false;

@@ -78,7 +78,7 @@ static void lane_conditions(const struct lane *l)
 		}
 	}
 	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
-		if (e->data.node == l->node && event_is(e, "node-fenced self-fenced "))
+		if (e->data.node == l->node && event_is(e, EVENT_NODE_FENCED | EVENT_SELF_FENCED))
 			draw_span(l, &fenced, e->at_ms, e->at_ms + (l->to_ms - l->from_ms) / 100);
 	}
 }

@@ -13,14 +13,15 @@
 #define RECENT_MS \
 	4000u /* the heartbeats on the disk may not cover this last part of the past yet */
 
-/* These macros use the variables `text` and `i`. Their results last until the end of the block. */
-#define ADD(...)     qd_text_add(text, INCIDENT_TEXT_LEN, __VA_ARGS__)
-#define NAMES(nodes) timeline_node_names(i->timeline, nodes, (char[TIMELINE_NAMES_LEN]){ 0 })
-#define NAME(id)     NAMES(qd_bit(id))
-#define TIME(at_ms)  time_text(i, at_ms, (char[TOOL_TIME_LEN]){ 0 })
-#define START(event) TIME(timeline_event_start_ms(event))
+#define ADD(text, ...) qd_text_add(text, INCIDENT_TEXT_LEN, __VA_ARGS__)
 
-#define FENCING "node-fenced fencing-failed self-fenced "
+/* These macros format a part of the incident `i`. The result lasts until the end of the block. */
+#define NAMES(i, nodes) timeline_node_names((i)->timeline, nodes, (char[TIMELINE_NAMES_LEN]){ 0 })
+#define NAME(i, id)	NAMES(i, qd_bit(id))
+#define TIME(i, at_ms)	time_text(i, at_ms, (char[TOOL_TIME_LEN]){ 0 })
+#define START(i, event) TIME(i, timeline_event_start_ms(event))
+
+#define FENCING (EVENT_NODE_FENCED | EVENT_FENCING_FAILED | EVENT_SELF_FENCED)
 
 /* Each title is followed by the names of the nodes. */
 static const struct {
@@ -65,12 +66,12 @@ static bool is_real_fencing(const struct incident *i, const struct timeline_even
 {
 	bool confirmed = false;
 
-	if (!event_is(fencing, "node-fenced "))
+	if (!event_is(fencing, EVENT_NODE_FENCED))
 		return false;
 	for_each_event (e, i) {
 		if (e->data.node != fencing->data.node)
 			continue;
-		if (event_is(e, "fence-confirmed "))
+		if (event_is(e, EVENT_FENCE_CONFIRMED))
 			confirmed = true;
 		else if (event_is_new_daemon(e) && e > fencing)
 			break;
@@ -133,7 +134,7 @@ static qd_mask title_nodes(const struct incident *i, const struct causes *all,
 	qd_mask nodes = c->nodes;
 
 	if (c->kind == CAUSE_DISK_SLOW)
-		return incident_nodes(i, "disk-slow ");
+		return incident_nodes(i, EVENT_DISK_SLOW);
 	for (uint32_t n = 0; shared && n < all->count; n++)
 		nodes |= all->cause[n].kind == c->kind ? all->cause[n].nodes : 0;
 	return nodes;
@@ -143,8 +144,8 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
 	const qd_mask newly_fenced = fenced_nodes(i) & ~incident_lost_earlier(i);
 	const qd_mask fenced = newly_fenced ? newly_fenced : fenced_nodes(i);
-	const qd_mask failed = incident_nodes(i, "fencing-failed "),
-		      reset = incident_nodes(i, "self-fenced ");
+	const qd_mask failed = incident_nodes(i, EVENT_FENCING_FAILED),
+		      reset = incident_nodes(i, EVENT_SELF_FENCED);
 	const struct timeline_event *named;
 	const struct cause *c;
 	struct causes all;
@@ -154,21 +155,21 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	c = main_cause(&all);
 	if (c->kind == CAUSE_BLACKOUT || !(fenced | failed | reset) ||
 	    (c->kind == CAUSE_DISK_OUTAGE && !fencing_follows(i, c))) {
-		ADD("%s %s", kinds[c->kind].title, NAMES(title_nodes(i, &all, c)));
+		ADD(text, "%s %s", kinds[c->kind].title, NAMES(i, title_nodes(i, &all, c)));
 		return timeline_event_start_ms(c->event);
 	}
 	if (fenced) {
-		ADD("%s %s fenced", NAMES(fenced), fenced & (fenced - 1) ? "were" : "was");
+		ADD(text, "%s %s fenced", NAMES(i, fenced), fenced & (fenced - 1) ? "were" : "was");
 		named = first_fencing(i, qd_lowest(fenced));
 	} else if (failed) {
-		ADD("Fencing of %s failed", NAMES(failed));
-		named = incident_event(i, qd_lowest(failed), "fencing-failed ");
+		ADD(text, "Fencing of %s failed", NAMES(i, failed));
+		named = incident_event(i, qd_lowest(failed), EVENT_FENCING_FAILED);
 	} else {
-		ADD("%s self-fenced", NAMES(reset));
-		named = incident_event(i, qd_lowest(reset), "self-fenced ");
+		ADD(text, "%s self-fenced", NAMES(i, reset));
+		named = incident_event(i, qd_lowest(reset), EVENT_SELF_FENCED);
 	}
 	if (all.cause[0].kind == CAUSE_DISK_OUTAGE)
-		ADD(" after the quorum disk became unavailable");
+		ADD(text, " after the quorum disk became unavailable");
 	return named->at_ms;
 }
 
@@ -188,7 +189,7 @@ static bool has_left(const struct incident *i, uint32_t id)
 static const struct timeline_event *daemon_restart(const struct incident *i, const struct cause *c)
 {
 	const uint32_t id = qd_lowest(c->nodes);
-	const struct timeline_event *e = incident_event(i, id, "started ");
+	const struct timeline_event *e = incident_event(i, id, EVENT_STARTED);
 
 	if (!e || e < c->event || !e->unclean_start || e->data.detail.reason != QD_STARTED_AGAIN)
 		return NULL;
@@ -203,11 +204,11 @@ static bool is_silent_member(const struct incident *i, const struct cause *c)
 	for (const struct timeline_event *e = c->event; e < s->event + s->count; e++) {
 		const bool own = qd_has(c->nodes, e->data.node);
 
-		if ((e->left & c->nodes) || (own && event_is(e, "started node-back ")))
+		if ((e->left & c->nodes) || (own && event_is(e, EVENT_STARTED | EVENT_NODE_BACK)))
 			return false;
 
 		/* qdiskd may notice the death of a node before corosync does. */
-		if (own && event_is(e, "node-dead ") &&
+		if (own && event_is(e, EVENT_NODE_DEAD) &&
 		    (!s->leave_ms ||
 		     timeline_event_start_ms(e) + s->leave_ms + RECENT_MS > s->now_ms))
 			return false;
@@ -227,7 +228,7 @@ static bool was_outvoted(const struct incident *i, const struct cause *c)
 {
 	for_each_event (e, i) {
 		if (e < c->event && qd_has(c->nodes, e->data.writer) &&
-		    (e->left || event_is(e, "quorum-lost ")) && (e->conditions & IS_INQUORATE))
+		    (e->left || event_is(e, EVENT_QUORUM_LOST)) && (e->conditions & IS_INQUORATE))
 			return event_is(c->event, SILENCE) && has_left(i, e->data.writer);
 	}
 	return false;
@@ -235,45 +236,53 @@ static bool was_outvoted(const struct incident *i, const struct cause *c)
 
 static void explain_decision(const struct incident *i, const struct timeline_event *e, char *text)
 {
-	ADD(" %s decided to fence %s at %s, because %s.", NAME(e->data.writer), NAME(e->data.node),
-	    TIME(e->at_ms), qd_fence_reason_text((enum qd_fence_reason)e->data.detail.reason));
+	ADD(text, " %s decided to fence %s at %s, because %s.", NAME(i, e->data.writer),
+	    NAME(i, e->data.node), TIME(i, e->at_ms),
+	    qd_fence_reason_text((enum qd_fence_reason)e->data.detail.reason));
 }
 
 static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
 {
 	const struct timeline_event *e = c->event, *restart = daemon_restart(i, c);
-	const char *name = NAMES(c->nodes),
-		   *about = event_is(e, "node-timed-out ") ? "before" : "at about";
+	const char *name = NAMES(i, c->nodes),
+		   *about = event_is(e, EVENT_NODE_TIMED_OUT) ? "before" : "at about";
 
 	if (restart) {
-		ADD(" qdiskd on %s started again at %s, with no record of a clean stop. The machine did not reboot.",
-		    name, TIME(restart->at_ms));
+		ADD(text,
+		    " qdiskd on %s started again at %s, with no record of a clean "
+		    "stop. The machine did not reboot.",
+		    name, TIME(i, restart->at_ms));
 		return;
 	}
 	if (is_silent_machine(i, c)) {
-		ADD(" The heartbeats of %s stopped %s %s, but the machine kept running. qdiskd hung, was killed or lost the disk.",
-		    name, about, START(e));
+		ADD(text,
+		    " The heartbeats of %s stopped %s %s, but the machine kept "
+		    "running. qdiskd hung, was killed or lost the disk.",
+		    name, about, START(i, e));
 		return;
 	}
 	if (was_outvoted(i, c)) {
-		ADD(" The heartbeats of %s stopped afterward.", name);
+		ADD(text, " The heartbeats of %s stopped afterward.", name);
 		return;
 	}
-	if (event_is(e, "fencing-decided "))
+	if (event_is(e, EVENT_FENCING_DECIDED))
 		return; /* explain_other_decisions() gives the reason */
-	ADD(" Unknown:");
+	ADD(text, " Unknown:");
 	if (is_silent_member(i, c))
-		ADD(" %s writes no heartbeats but is still a corosync member, as after the loss of its storage path or a hang of qdiskd.",
+		ADD(text,
+		    " %s writes no heartbeats but is still a corosync member, as "
+		    "after the loss of its storage path or a hang of qdiskd.",
 		    name);
 	else if (e->left & c->nodes)
-		ADD(" %s left the corosync membership at %s.", name, TIME(e->at_ms));
+		ADD(text, " %s left the corosync membership at %s.", name, TIME(i, e->at_ms));
 	else if (event_is(e, SILENCE))
-		ADD(" the heartbeats of %s stopped %s %s.", name, about, START(e));
+		ADD(text, " the heartbeats of %s stopped %s %s.", name, about, START(i, e));
 	else if (e->unclean_start)
-		ADD(" qdiskd started on %s at %s, with no record of how its previous run ended.",
-		    name, TIME(e->at_ms));
+		ADD(text,
+		    " qdiskd started on %s at %s, with no record of how its previous run ended.",
+		    name, TIME(i, e->at_ms));
 	else
-		ADD(" the first record about %s, at %s, is \"%s\".", name, TIME(e->at_ms),
+		ADD(text, " the first record about %s, at %s, is \"%s\".", name, TIME(i, e->at_ms),
 		    e->data.text);
 }
 
@@ -282,14 +291,14 @@ static void explain_partition(const struct incident *i, const struct cause *c, c
 	const qd_mask side = c->event->data.members;
 
 	if (c->unlinked)
-		ADD(" %s lost the network link (no carrier); corosync split at %s.",
-		    NAMES(c->unlinked), TIME(c->event->at_ms));
+		ADD(text, " %s lost the network link (no carrier); corosync split at %s.",
+		    NAMES(i, c->unlinked), TIME(i, c->event->at_ms));
 	else if (c->guess)
-		ADD(" %s left the corosync membership at %s while still writing heartbeats.",
-		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
+		ADD(text, " %s left the corosync membership at %s while still writing heartbeats.",
+		    NAMES(i, c->nodes & ~side), TIME(i, c->event->at_ms));
 	else
-		ADD(" A network partition separated %s from %s at %s.", NAMES(side),
-		    NAMES(c->nodes & ~side), TIME(c->event->at_ms));
+		ADD(text, " A network partition separated %s from %s at %s.", NAMES(i, side),
+		    NAMES(i, c->nodes & ~side), TIME(i, c->event->at_ms));
 }
 
 /* Return true if one of the nodes lost another member while it lacked the disk, and that member was
@@ -309,25 +318,25 @@ static bool lost_network_too(const struct incident *i, qd_mask nodes)
 
 static void explain_condition(const struct incident *i, const struct cause *c, char *text)
 {
-	ADD(" %s %s from %s", kinds[c->kind].title, NAMES(c->nodes), START(c->event));
+	ADD(text, " %s %s from %s", kinds[c->kind].title, NAMES(i, c->nodes), START(i, c->event));
 	if (c->end_ms)
-		ADD(" to %s.", TIME(c->end_ms));
+		ADD(text, " to %s.", TIME(i, c->end_ms));
 	else
-		ADD("; no end is recorded.");
+		ADD(text, "; no end is recorded.");
 	if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
-		ADD(" Its cluster network failed too.");
+		ADD(text, " Its cluster network failed too.");
 }
 
 static void explain_request(const struct incident *i, const struct cause *c, char *text)
 {
 	const struct timeline_event *e = c->event;
 
-	if (event_is(e, "fence-requested "))
-		ADD(" Pacemaker, or another caller of fence_qdisk, asked %s to fence",
-		    NAME(e->data.writer));
+	if (event_is(e, EVENT_FENCE_REQUESTED))
+		ADD(text, " Pacemaker, or another caller of fence_qdisk, asked %s to fence",
+		    NAME(i, e->data.writer));
 	else
-		ADD(" fence_node or fence_qdisk on %s fenced", NAME(e->data.writer));
-	ADD(" the member %s at %s.", NAMES(c->nodes), TIME(e->at_ms));
+		ADD(text, " fence_node or fence_qdisk on %s fenced", NAME(i, e->data.writer));
+	ADD(text, " the member %s at %s.", NAMES(i, c->nodes), TIME(i, e->at_ms));
 }
 
 static void explain_heuristic(const struct incident *i, const struct cause *c, char *text)
@@ -335,8 +344,9 @@ static void explain_heuristic(const struct incident *i, const struct cause *c, c
 	const struct qd_eventlog_event *e = &c->event->data;
 
 	/* The offset comes from the disk, and must not lead past the end of the text. */
-	ADD(" The heuristic \"%.*s\" failed on %s at %s.", e->detail.command_length,
-	    e->text + strnlen(e->text, e->detail.command_offset), NAMES(c->nodes), START(c->event));
+	ADD(text, " The heuristic \"%.*s\" failed on %s at %s.", e->detail.command_length,
+	    e->text + strnlen(e->text, e->detail.command_offset), NAMES(i, c->nodes),
+	    START(i, c->event));
 }
 
 static void explain_cause(const struct incident *i, const struct cause *c, char *text)
@@ -346,9 +356,11 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 		explain_unknown(i, c, text);
 		break;
 	case CAUSE_BLACKOUT:
-		ADD(" Unknown: the records of all nodes end %s %s, as after a power failure or a disk outage.",
+		ADD(text,
+		    " Unknown: the records of all nodes end %s %s, as after a power "
+		    "failure or a disk outage.",
 		    c->event->unclean_start ? "at an unknown time before" : "at about",
-		    START(c->event));
+		    START(i, c->event));
 		break;
 	case CAUSE_PARTITION:
 		explain_partition(i, c, text);
@@ -372,7 +384,8 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 		break;
 	case CAUSE_STOP:
 	case CAUSE_CLUSTER_STOP:
-		ADD(" qdiskd was stopped cleanly on %s at %s.", NAMES(c->nodes), START(c->event));
+		ADD(text, " qdiskd was stopped cleanly on %s at %s.", NAMES(i, c->nodes),
+		    START(i, c->event));
 		break;
 	}
 }
@@ -382,7 +395,7 @@ static void explain_other_decisions(const struct incident *i, const struct cause
 {
 	for_each_node (id, causes_nodes(all, CAUSE_UNKNOWN) &
 				   ~causes_nodes(all, CAUSE_FENCE_DECISION)) {
-		const struct timeline_event *e = incident_event(i, id, "fencing-decided ");
+		const struct timeline_event *e = incident_event(i, id, EVENT_FENCING_DECIDED);
 
 		if (e)
 			explain_decision(i, e, text);
@@ -414,8 +427,9 @@ static bool kept_quorum(const struct incident *i, uint32_t id)
 		else if (span.conditions || span.from_ms + RECENT_MS < i->timeline->now_ms)
 			return false;
 	}
-	return known &&
-	       !incident_event(i, id, SILENCE REMOVAL "quorum-lost stopping corosync-lost ");
+	return known && !incident_event(i, id,
+					SILENCE | REMOVAL | EVENT_QUORUM_LOST | EVENT_STOPPING |
+						EVENT_COROSYNC_LOST);
 }
 
 /*
@@ -432,19 +446,19 @@ static void describe_quorum_loss(const struct incident *i, uint32_t id, qd_mask 
 		if (event_is_new_daemon(e) && lost)
 			break;
 		if (lost && (e->conditions & IS_QUORATE)) {
-			ADD(" %s had no quorum from %s to %s.", NAME(id), TIME(lost->at_ms),
-			    TIME(e->at_ms));
+			ADD(text, " %s had no quorum from %s to %s.", NAME(i, id),
+			    TIME(i, lost->at_ms), TIME(i, e->at_ms));
 			if ((lost->conditions & HAS_SLOW_DISK) &&
 			    !(lost->conditions & IN_DISK_OUTAGE))
-				ADD(" Its quorum disk was slow.");
+				ADD(text, " Its quorum disk was slow.");
 			return;
 		}
 		if (!lost && (e->conditions & IS_INQUORATE) &&
-		    (e->left || event_is(e, "quorum-lost ")))
+		    (e->left || event_is(e, EVENT_QUORUM_LOST)))
 			lost = e;
 	}
-	if (lost && !(kept && incident_event(i, id, "last-heartbeat node-fenced ")))
-		ADD(" %s lost quorum at %s.", NAME(id), TIME(lost->at_ms));
+	if (lost && !(kept && incident_event(i, id, EVENT_LAST_HEARTBEAT | EVENT_NODE_FENCED)))
+		ADD(text, " %s lost quorum at %s.", NAME(i, id), TIME(i, lost->at_ms));
 }
 
 /* Describe what the other nodes did to a node. Of repeated attempts, only the first is mentioned. */
@@ -452,35 +466,38 @@ static void describe_removal(const struct incident *i, uint32_t id, char *text)
 {
 	const struct timeline_event *fenced = first_fencing(i, id), *e;
 
-	if ((e = incident_event(i, id, "fencing-failed ")))
-		ADD(" %s failed to fence %s at %s.", NAME(e->data.writer), NAME(id),
-		    TIME(e->at_ms));
-	else if (!fenced && !has_left(i, id) && (e = incident_event(i, id, "node-evicted ")))
-		ADD(" %s evicted %s at %s.", NAME(e->data.writer), NAME(id), TIME(e->at_ms));
-	if ((e = incident_event(i, id, "fence-confirmed ")))
-		ADD(" At %s, an administrator confirmed that %s was down.", TIME(e->at_ms),
-		    NAME(id));
+	if ((e = incident_event(i, id, EVENT_FENCING_FAILED)))
+		ADD(text, " %s failed to fence %s at %s.", NAME(i, e->data.writer), NAME(i, id),
+		    TIME(i, e->at_ms));
+	else if (!fenced && !has_left(i, id) && (e = incident_event(i, id, EVENT_NODE_EVICTED)))
+		ADD(text, " %s evicted %s at %s.", NAME(i, e->data.writer), NAME(i, id),
+		    TIME(i, e->at_ms));
+	if ((e = incident_event(i, id, EVENT_FENCE_CONFIRMED)))
+		ADD(text, " At %s, an administrator confirmed that %s was down.", TIME(i, e->at_ms),
+		    NAME(i, id));
 
 	/* The record may be much later than the fencing, if the node that ran the agent died. */
 	if (fenced)
-		ADD(" %s%s was %s no later than %s.", NAME(id),
+		ADD(text, " %s%s was %s no later than %s.", NAME(i, id),
 		    qd_has(incident_lost_earlier(i), id) ? ", which was lost earlier," : "",
 		    fenced->data.detail.reason == QD_FENCED_FABRIC ? "cut off from shared storage"
 								   : "fenced",
-		    TIME(fenced->at_ms));
+		    TIME(i, fenced->at_ms));
 }
 
 static void describe_reaction(const struct incident *i, uint32_t id, char *text)
 {
 	const struct timeline_event *e;
 
-	if ((e = incident_event(i, id, "corosync-killed ")))
-		ADD(" %s killed its corosync at %s to prevent split brain.", NAME(id),
-		    TIME(e->at_ms));
-	if ((e = incident_event(i, id, "self-fenced ")))
-		ADD(" %s self-fenced at %s (\"%s\").", NAME(id), TIME(e->at_ms), e->data.text);
-	if (incident_event(i, id, "rejoining "))
-		ADD(" %s read its eviction and began to rejoin, without a reset.", NAME(id));
+	if ((e = incident_event(i, id, EVENT_COROSYNC_KILLED)))
+		ADD(text, " %s killed its corosync at %s to prevent split brain.", NAME(i, id),
+		    TIME(i, e->at_ms));
+	if ((e = incident_event(i, id, EVENT_SELF_FENCED)))
+		ADD(text, " %s self-fenced at %s (\"%s\").", NAME(i, id), TIME(i, e->at_ms),
+		    e->data.text);
+	if (incident_event(i, id, EVENT_REJOINING))
+		ADD(text, " %s read its eviction and began to rejoin, without a reset.",
+		    NAME(i, id));
 }
 
 static void describe_effects(const struct incident *i, char *text)
@@ -492,11 +509,11 @@ static void describe_effects(const struct incident *i, char *text)
 	for_each_node (id, nodes)
 		kept |= kept_quorum(i, id) ? qd_bit(id) : 0;
 	if (kept)
-		ADD(" %s kept quorum.", NAMES(kept));
+		ADD(text, " %s kept quorum.", NAMES(i, kept));
 	for_each_node (id, nodes)
 		describe_quorum_loss(i, id, kept, text);
 	if (strlen(text) == before)
-		ADD(" No loss of quorum is recorded.");
+		ADD(text, " No loss of quorum is recorded.");
 	for_each_node (id, nodes) {
 		describe_removal(i, id, text);
 		describe_reaction(i, id, text);
@@ -508,40 +525,44 @@ static void describe_effects(const struct incident *i, char *text)
 static void advise_on_disk(const struct incident *i, const struct cause *c, char *text)
 {
 	if (c->kind == CAUSE_DISK_SPLIT)
-		ADD(" Check whether the storage has split, or whether a path leads to a copy.");
+		ADD(text,
+		    " Check whether the storage has split, or whether a path leads to a copy.");
 	else if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
-		ADD(" Check whether one cable, network adapter or switch carries both.");
+		ADD(text, " Check whether one cable, network adapter or switch carries both.");
 	else if (i->timeline->storage == STORAGE_FILE)
-		ADD(" Check the NFS server, the network to it and `journalctl -k`.");
+		ADD(text, " Check the NFS server, the network to it and `journalctl -k`.");
 	else
-		ADD(" Check the storage, the paths to it and `journalctl -k`.");
+		ADD(text, " Check the storage, the paths to it and `journalctl -k`.");
 }
 
 static void advise(const struct incident *i, const struct cause *c, char *text)
 {
-	const char *names = NAMES(c->nodes);
+	const char *names = NAMES(i, c->nodes);
 	const char *history =
 		host_is_proxmox() ? "journalctl -u pve-ha-crm" : "stonith_admin --history '*'";
 
 	switch (c->kind) {
 	case CAUSE_UNKNOWN:
 		if (daemon_restart(i, c) || is_silent_machine(i, c))
-			ADD(" Run `journalctl -u qdiskd` on %s.", names);
+			ADD(text, " Run `journalctl -u qdiskd` on %s.", names);
 		else if (is_silent_member(i, c))
-			ADD(" Run `qdisk-tool why` on %s.", names);
+			ADD(text, " Run `qdisk-tool why` on %s.", names);
 		else
-			ADD(" See `%s` and the journal of %s (`journalctl -b -1 -e` after a reboot).",
+			ADD(text,
+			    " See `%s` and the journal of %s (`journalctl -b -1 -e` after a "
+			    "reboot).",
 			    history, names);
 		break;
 	case CAUSE_BLACKOUT:
-		ADD(" Read each node's journal (`journalctl -b -1 -e` after a reboot).");
+		ADD(text, " Read each node's journal (`journalctl -b -1 -e` after a reboot).");
 		break;
 	case CAUSE_PARTITION:
 		if (c->unlinked)
-			ADD(" Check the cable, network adapter and switch port of %s.",
-			    NAMES(c->unlinked));
+			ADD(text, " Check the cable, network adapter and switch port of %s.",
+			    NAMES(i, c->unlinked));
 		else
-			ADD(" Run `corosync-cfgtool -s` on each node; if corosync runs, check the switches and firewalls.");
+			ADD(text, " Run `corosync-cfgtool -s` on each node; if corosync runs, "
+				  "check the switches and firewalls.");
 		break;
 	case CAUSE_DISK_OUTAGE:
 	case CAUSE_DISK_ACCESS:
@@ -550,27 +571,29 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 		advise_on_disk(i, c, text);
 		break;
 	case CAUSE_FENCE_REQUEST:
-		ADD(" qdiskd is not told the reason; see `%s`.", history);
+		ADD(text, " qdiskd is not told the reason; see `%s`.", history);
 		break;
 	case CAUSE_FENCE_DECISION:
 		if (c->event->data.detail.reason == QD_FENCE_REASON_UNREADABLE)
 			advise_on_disk(i, c, text);
 		else
-			ADD(" Find out why %s did not join; if it was booting, raise startup_fence_delay.",
+			ADD(text,
+			    " Find out why %s did not join; if it was booting, raise "
+			    "startup_fence_delay.",
 			    names);
 		break;
 	case CAUSE_HEURISTIC:
-		ADD(" Run the heuristic on %s to find out why it failed.", names);
+		ADD(text, " Run the heuristic on %s to find out why it failed.", names);
 		break;
 	case CAUSE_STALL:
-		ADD(" Check whether %s was paused or overloaded.", names);
+		ADD(text, " Check whether %s was paused or overloaded.", names);
 		break;
 	case CAUSE_COROSYNC:
-		ADD(" Run `journalctl -u corosync` on %s.", names);
+		ADD(text, " Run `journalctl -u corosync` on %s.", names);
 		break;
 	case CAUSE_STOP:
 	case CAUSE_CLUSTER_STOP:
-		ADD(" None, if the stop was intended.");
+		ADD(text, " None, if the stop was intended.");
 		break;
 	}
 }
@@ -602,18 +625,18 @@ void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	text[0] = '\0';
 	causes_find(i, &all);
 	first = main_cause(&all);
-	ADD("Cause:");
+	ADD(text, "Cause:");
 	explain_cause(i, first, text);
 	for (const struct cause *c = all.cause; c < all.cause + all.count; c++) {
 		if (c != first)
 			explain_cause(i, c, text);
 	}
 	explain_other_decisions(i, &all, text);
-	ADD("\nEffect:");
+	ADD(text, "\nEffect:");
 	describe_effects(i, text);
-	ADD("\nAction:");
+	ADD(text, "\nAction:");
 	advise(i, cause_to_remedy(&all), text);
-	if (incident_nodes(i, "fencing-failed ") & ~fenced_nodes(i))
-		ADD(" Test the fence devices with `qdisk-tool test-fence`.");
-	ADD("\n");
+	if (incident_nodes(i, EVENT_FENCING_FAILED) & ~fenced_nodes(i))
+		ADD(text, " Test the fence devices with `qdisk-tool test-fence`.");
+	ADD(text, "\n");
 }

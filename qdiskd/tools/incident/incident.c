@@ -13,20 +13,21 @@
 #define RECOVERED_MS  2000u  /* full health must last this long, because the nodes' clocks differ */
 
 /* The events that report a fault of a node that is still running. */
-#define FAULTS                                                           \
-	"disk-hangs disk-errors disk-lost disk-lost-for-all disk-split " \
-	"heuristic-down corosync-lost stalled "
+#define FAULTS                                                                              \
+	(EVENT_DISK_HANGS | EVENT_DISK_ERRORS | EVENT_DISK_LOST | EVENT_DISK_LOST_FOR_ALL | \
+	 EVENT_DISK_SPLIT | EVENT_HEURISTIC_DOWN | EVENT_COROSYNC_LOST | EVENT_STALLED)
 
 /* The events that start an incident although no node is lost. Those that are not FAULTS may follow
  * a recovery as its late effects. */
-#define FAILURES FAULTS "vote-lost quorum-lost disk-slow corosync-killed "
+#define FAILURES \
+	(FAULTS | EVENT_VOTE_LOST | EVENT_QUORUM_LOST | EVENT_DISK_SLOW | EVENT_COROSYNC_KILLED)
 
 #define FAULTY (LACKS_DISK | LACKS_COROSYNC | FAILS_HEURISTIC)
 
 qd_mask event_losses(const struct timeline_event *e)
 {
-	if (e->unclean_start ||
-	    event_is(e, SILENCE REMOVAL "fence-requested stopping self-fenced "))
+	if (e->unclean_start || event_is(e, SILENCE | REMOVAL | EVENT_FENCE_REQUESTED |
+						    EVENT_STOPPING | EVENT_SELF_FENCED))
 		return e->left | qd_bit(e->data.node);
 	return e->left;
 }
@@ -38,7 +39,7 @@ static qd_mask event_affected(const struct timeline_event *e)
 
 static qd_mask running_after(qd_mask running, const struct timeline_event *e)
 {
-	if (event_is(e, SILENCE "stopping self-fenced "))
+	if (event_is(e, SILENCE | EVENT_STOPPING | EVENT_SELF_FENCED))
 		return running & ~qd_bit(e->data.node);
 	if (e->data.number && !(e->conditions & HAS_ENDED))
 		return running | qd_bit(e->data.writer);
@@ -74,7 +75,7 @@ static qd_mask mask_with(qd_mask nodes, uint32_t id, bool included)
 
 static qd_mask event_returns(const struct timeline_event *e)
 {
-	return e->joined | (event_is(e, "node-back ") ? qd_bit(e->data.node) : 0);
+	return e->joined | (event_is(e, EVENT_NODE_BACK) ? qd_bit(e->data.node) : 0);
 }
 
 static void health_update(struct health *h, const struct timeline *s, uint32_t at)
@@ -86,10 +87,10 @@ static void health_update(struct health *h, const struct timeline *s, uint32_t a
 	assert(writer <= QD_NODE_MAX);
 	h->running = running_after(h->running, e);
 	h->missed_by[writer - 1] = (h->missed_by[writer - 1] | event_losses(e)) & ~event_returns(e);
-	if (event_is(e, "node-fenced stopping "))
+	if (event_is(e, EVENT_NODE_FENCED | EVENT_STOPPING))
 		h->gone |= qd_bit(e->data.node);
 	h->gone &= ~event_returns(e);
-	if (event_is(e, "started ")) {
+	if (event_is(e, EVENT_STARTED)) {
 		h->gone &= ~qd_bit(writer);
 		h->missed_by[writer - 1] = 0;
 		for (uint32_t n = 0; n < QD_NODE_MAX; n++)
@@ -141,7 +142,7 @@ static bool ends_without_disk(const struct grouping *g, const struct timeline_ev
 	const struct timeline *s = g->list[g->count - 1].timeline;
 	const struct timeline_event *fault = &s->event[g->health.faulty_since[e->data.writer - 1]];
 
-	if (!event_is(e, "last-heartbeat ") || !qd_has(g->health.faulty, e->data.writer))
+	if (!event_is(e, EVENT_LAST_HEARTBEAT) || !qd_has(g->health.faulty, e->data.writer))
 		return false;
 	return (fault->conditions & LACKS_DISK) &&
 	       timeline_event_start_ms(fault) <= g->first_loss_ms + SAME_CAUSE_MS;
@@ -158,7 +159,7 @@ static bool is_further_loss(const struct grouping *g, const struct timeline_even
 		return false;
 
 	/* The nodes of a cluster are often stopped one after another. */
-	if (g->began_with_stop && event_is(e, "stopping "))
+	if (g->began_with_stop && event_is(e, EVENT_STOPPING))
 		return false;
 
 	/* A node that was lost notices later that it has lost the others. */
@@ -185,7 +186,7 @@ static bool is_new_fault(const struct grouping *g, const struct timeline_event *
 	/* The last effects of a removal take longer to arrive than those of a full recovery. */
 	if (!g->settled_ms || at_ms < g->settled_ms + (away ? SAME_CAUSE_MS : RECOVERED_MS))
 		return false;
-	if (event_is(e, "stopping "))
+	if (event_is(e, EVENT_STOPPING))
 		return !(away && g->began_with_stop);
 	if (event_is(e, FAULTS))
 		return !(e->conditions & HAS_ENDED);
@@ -197,7 +198,7 @@ static bool is_new_fault(const struct grouping *g, const struct timeline_event *
 
 		/* A slow fence agent may return late, and Pacemaker fences a node that has left
 		 * even if that node has rejoined. A further separation has a cause of its own. */
-		if (!event_is(e, REMOVAL "self-fenced ") &&
+		if (!event_is(e, REMOVAL | EVENT_SELF_FENCED) &&
 		    (g->had_removal || (e->left && qd_has(g->health.running, id))))
 			return true;
 	}
@@ -212,11 +213,11 @@ static bool continues_incident(const struct grouping *g, const struct timeline_e
 		return true;
 
 	/* However late they come, these events end what the incident began. */
-	if (event_is(e, "started "))
+	if (event_is(e, EVENT_STARTED))
 		return !g->health.running;
-	if (event_is(e, "disk-answers disk-errors-over "))
+	if (event_is(e, EVENT_DISK_ANSWERS | EVENT_DISK_ERRORS_OVER))
 		return true;
-	return event_is(e, REMOVAL "fence-requested ") && qd_has(g->lost, e->data.node) &&
+	return event_is(e, REMOVAL | EVENT_FENCE_REQUESTED) && qd_has(g->lost, e->data.node) &&
 	       !g->recovered_ms[e->data.node - 1];
 }
 
@@ -272,15 +273,15 @@ static void incident_extend(struct grouping *g, uint32_t at)
 		i->from_ms = timeline_event_start_ms(e);
 	if (!g->lost) {
 		g->first_loss_ms = e->at_ms;
-		g->began_with_stop = event_is(e, "stopping ");
+		g->began_with_stop = event_is(e, EVENT_STOPPING);
 	}
 	for_each_node (id, event_losses(e)) {
 		if (!qd_has(g->lost, id) || !event_is(e, REMOVAL))
 			g->recovered_ms[id - 1] = 0;
 	}
 	g->lost |= event_losses(e);
-	g->may_be_fenced |= event_is(e, "node-timed-out ") ? e->left : event_losses(e);
-	g->had_removal |= event_is(e, "node-fenced started ");
+	g->may_be_fenced |= event_is(e, EVENT_NODE_TIMED_OUT) ? e->left : event_losses(e);
+	g->had_removal |= event_is(e, EVENT_NODE_FENCED | EVENT_STARTED);
 }
 
 static void track_nodes(struct grouping *g, const struct timeline *s, uint32_t at)
@@ -293,7 +294,7 @@ static void track_nodes(struct grouping *g, const struct timeline *s, uint32_t a
 	else if (!g->settled_ms || event_is(e, FAULTS))
 		g->settled_ms = e->at_ms;
 	g->reported |= event_losses(e);
-	if (event_is(e, "started ")) {
+	if (event_is(e, EVENT_STARTED)) {
 		g->reported &= ~qd_bit(e->data.node);
 		g->recovered_ms[e->data.node - 1] = e->at_ms;
 	}
@@ -330,21 +331,21 @@ uint32_t incidents_find(const struct timeline *s, uint64_t from_ms, struct incid
 /* ---- Queries ---- */
 
 const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
-					    const char *names)
+					    event_mask events)
 {
 	for_each_event (e, i) {
-		if (e->data.node == node && event_is(e, names))
+		if (e->data.node == node && event_is(e, events))
 			return e;
 	}
 	return NULL;
 }
 
-qd_mask incident_nodes(const struct incident *i, const char *names)
+qd_mask incident_nodes(const struct incident *i, event_mask events)
 {
 	qd_mask nodes = 0;
 
 	for_each_event (e, i) {
-		if (event_is(e, names))
+		if (event_is(e, events))
 			nodes |= qd_bit(e->data.node);
 	}
 	return nodes;
@@ -372,7 +373,7 @@ qd_mask incident_lost_earlier(const struct incident *i)
 	for (const struct timeline_event *e = i->timeline->event; e <= &i->timeline->event[i->last];
 	     e++) {
 		nodes &= ~(event_returns(e) | qd_bit(e->data.writer));
-		if (e < first && event_is(e, SILENCE "node-fenced "))
+		if (e < first && event_is(e, SILENCE | EVENT_NODE_FENCED))
 			nodes |= qd_bit(e->data.node);
 	}
 	return nodes;
@@ -387,13 +388,13 @@ bool node_kept_running(const struct timeline *s, uint32_t id, const struct timel
 	    up_since_ms < timeline_event_start_ms(since))
 		return true;
 	for (const struct timeline_event *e = since; e < s->event + s->count; e++) {
-		if (e->data.node == id && event_is(e, "started "))
+		if (e->data.node == id && event_is(e, EVENT_STARTED))
 			return e->data.detail.reason == QD_STARTED_AGAIN;
 		if (e->data.writer != since->data.writer)
 			continue;
-		if (qd_has(e->left, id) || event_is(e, "started "))
+		if (qd_has(e->left, id) || event_is(e, EVENT_STARTED))
 			watched = false;
-		if (watched && e->data.node == id && event_is(e, "node-back "))
+		if (watched && e->data.node == id && event_is(e, EVENT_NODE_BACK))
 			return true;
 	}
 	return false;
@@ -401,6 +402,6 @@ bool node_kept_running(const struct timeline *s, uint32_t id, const struct timel
 
 bool incident_lost_a_node(const struct incident *i)
 {
-	return incident_nodes(i, REMOVAL "last-heartbeat self-fenced ") ||
+	return incident_nodes(i, REMOVAL | EVENT_LAST_HEARTBEAT | EVENT_SELF_FENCED) ||
 	       i->timeline->event[i->first].unclean_start;
 }

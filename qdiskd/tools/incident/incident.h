@@ -9,11 +9,12 @@
 #define INCIDENT_GAP_MS 90000u /* without a recovery, an incident ends after this long a silence */
 
 /** The events that show that a node's heartbeats have ended without a clean stop. */
-#define SILENCE "last-heartbeat node-dead node-timed-out "
+#define SILENCE (EVENT_LAST_HEARTBEAT | EVENT_NODE_DEAD | EVENT_NODE_TIMED_OUT)
 
 /** The events that show that the cluster has removed a node, or has tried to. */
-#define REMOVAL \
-	"node-evicted fencing-decided node-fenced fencing-failed fence-reported fence-confirmed "
+#define REMOVAL                                                                                  \
+	(EVENT_NODE_EVICTED | EVENT_FENCING_DECIDED | EVENT_NODE_FENCED | EVENT_FENCING_FAILED | \
+	 EVENT_FENCE_REPORTED | EVENT_FENCE_CONFIRMED)
 
 /** A run of consecutive events that starts with a failure. It points into its timeline. */
 struct incident {
@@ -42,10 +43,10 @@ uint32_t incidents_find(const struct timeline *timeline, uint64_t from_ms, struc
 
 /** Return the incident's first event about a node that matches event_is(), or NULL. */
 const struct timeline_event *incident_event(const struct incident *i, uint32_t node,
-					    const char *names);
+					    event_mask events);
 
 /** Return the nodes for which incident_event() finds an event. */
-qd_mask incident_nodes(const struct incident *i, const char *names);
+qd_mask incident_nodes(const struct incident *i, event_mask events);
 
 /** Return the nodes that failed, stopped or left a membership in the incident. */
 qd_mask incident_affected(const struct incident *i);

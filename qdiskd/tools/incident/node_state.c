@@ -10,20 +10,20 @@
 
 /* The conditions that a node's own events begin and end. See qdiskd(8), "EVENTS". */
 static const struct {
-	const char *names;
+	event_mask events;
 	uint32_t begins, ends;
 } effects[] = {
-	{ "started ", 0, UINT32_MAX },
-	{ "stopping self-fenced ", HAS_ENDED, 0 },
-	{ "corosync-lost corosync-killed ", LACKS_COROSYNC, 0 },
-	{ "corosync-back ", 0, LACKS_COROSYNC },
-	{ "disk-slow ", HAS_SLOW_DISK, 0 },
-	{ "disk-latency-ok ", 0, HAS_SLOW_DISK },
-	{ "disk-hangs disk-errors ", HAS_FAILING_IO, 0 },
-	{ "disk-lost ", LACKS_DISK, 0 },
-	{ "disk-lost-for-all ", LACKS_DISK | IN_DISK_OUTAGE, 0 },
-	{ "disk-answers disk-errors-over ", 0, DISK_FAULTS },
-	{ "outage-ended master ", 0, LACKS_DISK | IN_DISK_OUTAGE },
+	{ EVENT_STARTED, 0, UINT32_MAX },
+	{ EVENT_STOPPING | EVENT_SELF_FENCED, HAS_ENDED, 0 },
+	{ EVENT_COROSYNC_LOST | EVENT_COROSYNC_KILLED, LACKS_COROSYNC, 0 },
+	{ EVENT_COROSYNC_BACK, 0, LACKS_COROSYNC },
+	{ EVENT_DISK_SLOW, HAS_SLOW_DISK, 0 },
+	{ EVENT_DISK_LATENCY_OK, 0, HAS_SLOW_DISK },
+	{ EVENT_DISK_HANGS | EVENT_DISK_ERRORS, HAS_FAILING_IO, 0 },
+	{ EVENT_DISK_LOST, LACKS_DISK, 0 },
+	{ EVENT_DISK_LOST_FOR_ALL, LACKS_DISK | IN_DISK_OUTAGE, 0 },
+	{ EVENT_DISK_ANSWERS | EVENT_DISK_ERRORS_OVER, 0, DISK_FAULTS },
+	{ EVENT_OUTAGE_ENDED | EVENT_MASTER, 0, LACKS_DISK | IN_DISK_OUTAGE },
 };
 
 static uint32_t conditions_after(uint32_t before, const struct timeline_event *e)
@@ -31,10 +31,11 @@ static uint32_t conditions_after(uint32_t before, const struct timeline_event *e
 	uint32_t c = before & ~(uint32_t)(QUORUM_STATE | IS_MASTER | FAILS_HEURISTIC);
 
 	for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
-		if (event_is(e, effects[i].names))
+		if (event_is(e, effects[i].events))
 			c = (c & ~effects[i].ends) | effects[i].begins;
 	}
-	if (event_is(e, "vote-back ") && e->data.detail.reason != QD_EVENT_REASON(QD_REASON_OUTAGE))
+	if (event_is(e, EVENT_VOTE_BACK) &&
+	    e->data.detail.reason != QD_EVENT_REASON(QD_REASON_OUTAGE))
 		c &= ~(uint32_t)DISK_FAULTS;
 
 	/* A node that cannot write may still read of a new master, or leave outage mode. */
@@ -54,7 +55,7 @@ static uint32_t conditions_after(uint32_t before, const struct timeline_event *e
 /* Return true if this is an entry of the node's own log, or a start that only its slot records. */
 static bool is_own(const struct timeline_event *e, uint32_t node)
 {
-	return e->data.writer == node && (e->data.number || event_is(e, "started "));
+	return e->data.writer == node && (e->data.number || event_is(e, EVENT_STARTED));
 }
 
 /* Return the last heartbeat between `e` and `end_ms` that a peer saw, or else the time of `e`. */
@@ -65,9 +66,10 @@ static uint64_t seen_until_ms(const struct timeline *s, const struct timeline_ev
 
 	for (const struct timeline_event *o = e; o < s->event + s->count && o->at_ms < end_ms;
 	     o++) {
-		if (event_is(o, "started stalled disk-answers disk-errors-over "))
+		if (event_is(o, EVENT_STARTED | EVENT_STALLED | EVENT_DISK_ANSWERS |
+					EVENT_DISK_ERRORS_OVER))
 			restarted |= qd_bit(o->data.writer);
-		if (event_is(o, "node-dead ") && o->data.node == e->data.writer &&
+		if (event_is(o, EVENT_NODE_DEAD) && o->data.node == e->data.writer &&
 		    o->data.detail.age_ms && !qd_has(restarted, o->data.writer))
 			return timeline_event_start_ms(o);
 	}
@@ -94,12 +96,12 @@ static uint64_t ran_until_ms(const struct timeline *s, const struct timeline_eve
  */
 static uint64_t awake_until_ms(const struct timeline_event *e, const struct timeline_event *next)
 {
-	if (event_is(next, "stalled "))
+	if (event_is(next, EVENT_STALLED))
 		return timeline_event_start_ms(next);
 	if (e->conditions & LACKS_DISK)
 		return next->at_ms; /* the disk explains the missing heartbeats */
 	for (const struct timeline_event *o = e; o < next; o++) {
-		if (o->data.node == e->data.writer && event_is(o, "node-dead "))
+		if (o->data.node == e->data.writer && event_is(o, EVENT_NODE_DEAD))
 			return timeline_event_start_ms(o);
 	}
 	return next->at_ms;
@@ -136,11 +138,11 @@ static bool same_command(const struct qd_eventlog_event *a, const struct qd_even
 /* Apply an event to the list. Return true if a heuristic is failing after that event. */
 static bool heuristics_track(struct failing_heuristics *failing, struct timeline_event *e)
 {
-	if (event_is(e, "started ") || (e->conditions & HAS_ENDED)) {
+	if (event_is(e, EVENT_STARTED) || (e->conditions & HAS_ENDED)) {
 		failing->count = 0;
-	} else if (event_is(e, "heuristic-down ") && failing->count < QD_HEURISTICS_MAX) {
+	} else if (event_is(e, EVENT_HEURISTIC_DOWN) && failing->count < QD_HEURISTICS_MAX) {
 		failing->event[failing->count++] = e;
-	} else if (event_is(e, "heuristic-up ")) {
+	} else if (event_is(e, EVENT_HEURISTIC_UP)) {
 		for (uint32_t i = failing->count; i > 0; i--) {
 			if (!same_command(&failing->event[i - 1]->data, &e->data))
 				continue;

@@ -7,7 +7,7 @@
 #include "node_state.h"
 #include "qd_protocol.h"
 
-#define ADD(...) qd_text_add(text, NOW_TEXT_LEN, __VA_ARGS__)
+#define ADD(text, ...) qd_text_add(text, NOW_TEXT_LEN, __VA_ARGS__)
 
 static qd_mask mask_of(json_object *status, const char *name)
 {
@@ -64,11 +64,12 @@ static void describe_node(json_object *status, json_object *node, char *text)
 
 	if (id == reply_factor(status, "node_id")) {
 		if (strcmp(reply_string(node, "disk"), "HANGS") == 0)
-			ADD(" %s is waiting for the quorum disk to respond.", name);
+			ADD(text, " %s is waiting for the quorum disk to respond.", name);
 		else if (!disk_ok)
-			ADD(" %s cannot use the quorum disk.", name);
+			ADD(text, " %s cannot use the quorum disk.", name);
 	} else if (!qd_has(now_members(status), id)) {
-		ADD(disk_ok ? " %s has recently written heartbeats."
+		ADD(text,
+		    disk_ok ? " %s has recently written heartbeats."
 			    : " Do not assume that %s is powered off.",
 		    name);
 	}
@@ -83,7 +84,7 @@ static void describe_wait(json_object *status, char *text)
 		json_object *problem = json_object_array_get_idx(problems, n);
 
 		if (strcmp(reply_string(problem, "name"), "startup-wait") == 0)
-			ADD(" It has no quorum because %s.", reply_string(problem, "text"));
+			ADD(text, " It has no quorum because %s.", reply_string(problem, "text"));
 	}
 }
 
@@ -97,18 +98,21 @@ bool now_describe(const struct timeline *timeline, json_object *status, char tex
 
 	text[0] = '\0';
 	if (!status)
-		ADD("Now: unknown, because no qdiskd for this quorum disk responds on this host.");
+		ADD(text,
+		    "Now: unknown, because no qdiskd for this quorum disk responds on this host.");
 	else if (!now_quorum(status))
-		ADD("Now: qdiskd on %s cannot reach corosync, so the quorum state is unknown.",
+		ADD(text,
+		    "Now: qdiskd on %s cannot reach corosync, so the quorum state is unknown.",
 		    local);
 	else
-		ADD("Now: %s is %s (members: %s).", local, quorum_state_name(now_quorum(status)),
+		ADD(text, "Now: %s is %s (members: %s).", local,
+		    quorum_state_name(now_quorum(status)),
 		    timeline_node_names(timeline, now_members(status), names));
 	plain = strlen(text);
 	describe_wait(status, text);
 	for (size_t n = 0; n < reply_count(nodes); n++)
 		describe_node(status, json_object_array_get_idx(nodes, n), text);
 	if (problems && strlen(text) == plain)
-		ADD(" See `qdisk-tool status`.");
+		ADD(text, " See `qdisk-tool status`.");
 	return now_quorum(status) == IS_QUORATE && !problems;
 }

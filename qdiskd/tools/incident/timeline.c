@@ -136,7 +136,7 @@ static bool is_duplicate(const struct timeline *s, const struct qd_eventlog_even
 
 /* Add an event derived from a slot, unless it is a duplicate or lacks a valid node ID or time. */
 static void add_slot_event(struct timeline *s, uint32_t writer, uint32_t node, uint64_t wall_s,
-			   const char *name, const char *text, uint8_t reason)
+			   enum event_kind kind, const char *text, uint8_t reason)
 {
 	struct qd_eventlog_event e = { .writer = (uint8_t)writer,
 				       .node = (uint8_t)node,
@@ -144,7 +144,7 @@ static void add_slot_event(struct timeline *s, uint32_t writer, uint32_t node, u
 				       .detail.reason = reason,
 				       .wall_ms = wall_s * 1000 };
 
-	(void)snprintf(e.name, sizeof(e.name), "%s", name);
+	(void)snprintf(e.name, sizeof(e.name), "%s", event_kind_name(kind));
 	(void)snprintf(e.text, sizeof(e.text), "%s", text);
 	if (qd_bit(writer) && qd_bit(node) && wall_s && !is_duplicate(s, &e))
 		*event_add(s) = e;
@@ -157,7 +157,7 @@ static void add_self_fence_event(struct timeline *s, uint32_t id,
 	const struct qd_history_record *last = count ? &list[count - 1] : NULL;
 
 	if (last && last->self_fence)
-		add_slot_event(s, id, id, last->wall_s, "self-fenced",
+		add_slot_event(s, id, id, last->wall_s, EVENT_SELF_FENCED,
 			       qd_self_fence_text((enum qd_self_fence)(last->self_fence - 1)),
 			       QD_EVENT_REASON(last->self_fence - 1));
 }
@@ -200,21 +200,22 @@ static void read_slot(struct timeline *s, const uint8_t *slot, const struct qd_s
 	s->node[id - 1].heartbeat_timeout_ms = (uint64_t)b.ext.interval_ms * b.ext.tko;
 	fenced = b.ext.fence_result == QD_FENCE_SUCCESS;
 	if (b.state == QD_STATE_EVICTED)
-		add_slot_event(s, b.writer_id, id, b.wall_s, "node-evicted",
+		add_slot_event(s, b.writer_id, id, b.wall_s, EVENT_NODE_EVICTED,
 			       "the quorum disk holds an eviction notice", 0);
 	else if (fence_result_is_news(s, id, &b))
 		add_slot_event(s, id, b.ext.fence_victim, b.ext.fence_wall_s,
-			       fenced ? "node-fenced" : "fencing-failed",
+			       fenced ? EVENT_NODE_FENCED : EVENT_FENCING_FAILED,
 			       fenced ? "the slot records the node as fenced"
 				      : "the slot records that fencing failed",
 			       0);
 	if (b.ext.flags & QD_EXT_LEAVING)
-		add_slot_event(s, id, id, b.wall_s, "stopping", "the slot records a clean stop", 0);
+		add_slot_event(s, id, id, b.wall_s, EVENT_STOPPING, "the slot records a clean stop",
+			       0);
 	if (!qd_history_read(slot + QD_HISTORY_OFFSET, id, &history))
 		return;
 	s->node[id - 1].current = last_cycle_of(history.recent, history.recent_count);
 	s->node[id - 1].previous = last_cycle_of(history.earlier, history.earlier_count);
-	add_slot_event(s, id, id, history.head.start_s, "started", "qdiskd has started", 0);
+	add_slot_event(s, id, id, history.head.start_s, EVENT_STARTED, "qdiskd has started", 0);
 	add_self_fence_event(s, id, history.earlier, history.earlier_count);
 	add_self_fence_event(s, id, history.recent, history.recent_count);
 }
@@ -236,7 +237,7 @@ static bool disk_was_late(const struct timeline *s, const struct qd_eventlog_eve
 	for (const struct timeline_event *o = s->event; o < s->event + s->count; o++) {
 		if (o->data.wall_ms + LATE_MS > e->wall_ms &&
 		    e->wall_ms + LATE_MS > o->data.wall_ms &&
-		    event_is(o, "disk-hangs disk-answers "))
+		    event_is(o, EVENT_DISK_HANGS | EVENT_DISK_ANSWERS))
 			return true;
 	}
 	return false;
@@ -402,26 +403,26 @@ int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32
 static void add_last_heartbeat(struct timeline *s, uint32_t id, const struct timeline_event *end,
 			       uint64_t at_ms)
 {
+	struct qd_eventlog_event last = { .writer = (uint8_t)id,
+					  .node = (uint8_t)id,
+					  .level = 4,
+					  .text = "last record of this daemon" };
 	bool ended = true;
 
 	for (const struct timeline_event *e = s->event; e < end; e++) {
 		if (e->data.writer != id)
 			continue;
-		if (event_is(e, "stopping self-fenced "))
+		if (event_is(e, EVENT_STOPPING | EVENT_SELF_FENCED))
 			ended = true;
-		else if (event_is(e, "started ") ||
+		else if (event_is(e, EVENT_STARTED) ||
 			 (e->data.number && !(e->conditions & HAS_ENDED)))
 			ended = false;
 		at_ms = e->at_ms > at_ms ? e->at_ms : at_ms;
 	}
-	if (!ended)
-		s->event[s->count++] =
-			(struct timeline_event){ .at_ms = at_ms,
-						 .data = { .writer = (uint8_t)id,
-							   .node = (uint8_t)id,
-							   .level = 4,
-							   .name = "last-heartbeat",
-							   .text = "last record of this daemon" } };
+	if (ended)
+		return;
+	qd_text_add(last.name, sizeof(last.name), "%s", event_kind_name(EVENT_LAST_HEARTBEAT));
+	s->event[s->count++] = (struct timeline_event){ .at_ms = at_ms, .data = last };
 }
 
 /* Return true if the node's last cycle is overdue, by the local clock or by the record of a peer. */
@@ -431,7 +432,7 @@ static bool has_timed_out(const struct timeline *s, uint32_t id)
 	const uint64_t due_ms = n->current.at_ms + n->heartbeat_timeout_ms;
 
 	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
-		if (e->data.node == id && e->at_ms > due_ms && event_is(e, "node-timed-out "))
+		if (e->data.node == id && e->at_ms > due_ms && event_is(e, EVENT_NODE_TIMED_OUT))
 			return true;
 	}
 	return due_ms + SAME_MS < s->now_ms;
@@ -446,7 +447,7 @@ static const struct timeline_event *start_after_previous(const struct timeline *
 	const struct timeline_event *start = NULL;
 
 	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
-		if (e->data.writer != id || !event_is(e, "started "))
+		if (e->data.writer != id || !event_is(e, EVENT_STARTED))
 			continue;
 		start = e;
 		if (e->at_ms / 1000 > s->node[id - 1].previous.at_ms / 1000)
@@ -549,14 +550,14 @@ qd_mask timeline_nodes(const struct timeline *s)
 	return nodes;
 }
 
-bool event_is(const struct timeline_event *e, const char *names)
+bool event_is(const struct timeline_event *e, event_mask events)
 {
-	return qd_text_is_one_of(e->data.name, strlen(e->data.name), names);
+	return event_mask_has(events, e->data.name);
 }
 
 bool event_is_new_daemon(const struct timeline_event *e)
 {
-	return event_is(e, "started ");
+	return event_is(e, EVENT_STARTED);
 }
 
 uint64_t timeline_event_start_ms(const struct timeline_event *e)

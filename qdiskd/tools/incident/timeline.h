@@ -6,6 +6,7 @@
 #include <stdio.h>
 
 #include "disk_reader.h"
+#include "event_kind.h"
 #include "qd_eventlog.h"
 
 /** An event, with its time converted to the timeline's reference clock. */
@@ -84,8 +85,8 @@ int timeline_build(const struct tool_area *area, const uint8_t *eventlog, uint32
  */
 void timeline_finish(struct timeline *timeline, uint64_t now_ms, qd_mask running);
 
-/** Return true if the event has one of these names, each of which is followed by a space. */
-bool event_is(const struct timeline_event *event, const char *names);
+/** Return true if the event is of one of these kinds, such as EVENT_STARTED | EVENT_STALLED. */
+bool event_is(const struct timeline_event *event, event_mask events);
 
 /** Return true if the event is the start of a daemon. */
 bool event_is_new_daemon(const struct timeline_event *event);
