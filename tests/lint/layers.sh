@@ -47,6 +47,7 @@ qdiskd/tools/incident   program
 qdiskd/tools/agents     program
 qdiskd/tools/tool       program
 qdiskd/tools/change     program    corosync libxml
+qdiskd/tools/redact     program    libxml
 mkqdisk                 program
 cman-shim/libcman       program    corosync
 cman-shim/cman_tool     program
@@ -252,6 +253,10 @@ else
 fi
 
 pacemaker_calls | nothing only_one_directory_runs_pacemakers_tools
+
+links_libxml() { readelf -d "$objects/../$1" | grep "NEEDED.*libxml2"; }
+check the_report_filter_links_libxml2 links_libxml qdisk-redact
+links_libxml qdiskd 2>&1 | nothing the_daemon_does_not_link_libxml2
 
 # A header in include/ can hide a call to a higher layer from the check of the includes.
 # shellcheck disable=SC2046 # a list of directories

@@ -2,7 +2,7 @@
 /*
  * Parser that converts cluster.conf to struct qd_config.
  *
- * All use of libxml2 goes through this module. qdiskd is not linked with it: the daemon runs
+ * This module uses libxml2. qdiskd is not linked with that library: the daemon runs
  * qdisk-readconf (readconf.c) and receives the result (config.c). For the elements, attributes,
  * limits and defaults, see qdisk(5). The parser uses static buffers and is not thread-safe.
  */

@@ -65,7 +65,7 @@ common_words_remain() {
 }
 existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
 
-plan 8
+plan 29
 check secrets_are_removed report_is_clean first
 check other_facts_remain facts_remain
 check common_words_do_not_cut_messages common_words_remain
@@ -75,3 +75,47 @@ check dead_daemon_is_listed grep '^status:' "$out/MISSING"
 check existing_file_is_refused existing_file_is_refused
 echo '<broken' >> /etc/cluster/cluster.conf
 check malformed_file_leaks_nothing report_is_clean second
+check malformed_file_withholds_the_journal grep '^journal: omitted' "$out/MISSING"
+
+# filter XML [ENCODING]: filter a document, which may contain the escapes of printf.
+filter() {
+	: > "$tmp/secrets"
+	printf %b "$1" | iconv -f latin1 -t "${2-latin1}" > "$tmp/input"
+	timeout 20 qdisk-redact xml "$tmp/secrets" < "$tmp/input" > "$tmp/xml" 2> "$tmp/errors"
+}
+# is_refused XML: the only output must be one fixed message.
+is_refused() {
+	filter "$1"
+	[[ $? = 1 && ! -s $tmp/xml && $(< "$tmp/errors") =~ ^qdisk-redact:[a-zXML,\ -]+$ ]]
+}
+# is_hidden SECRET XML [ENCODING]: the secret must vanish from the document and from a message.
+is_hidden() {
+	filter "${@:2}" && grep '^<a' "$tmp/xml" && ! grep ZZ "$tmp/xml" "$tmp/errors" &&
+		[ "$(qdisk-redact text "$tmp/secrets" <<< "logged $1")" = 'logged [removed]' ]
+}
+is_unchanged() { filter "$1" && [ "$(< "$tmp/xml")" = "$1" ]; }
+fails() { ! qdisk-redact "$@" <<< '<a passwd="ZZ"/>'; }
+declared() { echo "<?xml version='1.0' encoding='$1'?>"; }
+
+mkfifo "$tmp/fifo" # a parser that opens it hangs
+check truncated_xml_is_refused is_refused '<a name="ZZ"><b passwd="ZZ'
+check undefined_entity_is_refused is_refused '<a passwd="x&ZZ;"/>'
+check internal_entity_is_refused is_refused '<!DOCTYPE a [<!ENTITY e "ZZ">]><a name="&e;"/>'
+check external_entity_is_not_loaded is_refused \
+	"<!DOCTYPE a [<!ENTITY % e SYSTEM '$tmp/fifo'> %e;]><a/>"
+check external_dtd_is_not_loaded is_refused "<!DOCTYPE a SYSTEM '$tmp/fifo'><a/>"
+check invalid_utf8_is_refused is_refused '<a passwd="\xffZZ"/>'
+check unknown_encoding_is_refused is_refused "$(declared ZZ)<a/>"
+check encoding_error_quotes_nothing is_refused "$(declared EUC-JP)<a passwd='\xffZZ'/>"
+check deep_nesting_is_refused is_refused "$(printf '<a>%.0s' {1..999}; printf '</a>%.0s' {1..999})"
+check latin1_secret_is_hidden is_hidden ZZä "$(declared ISO-8859-1)<a passwd='ZZ\xe4'/>"
+check utf16_secret_is_hidden is_hidden ZZä '<a passwd="ZZ\xe4"/>' UTF-16
+check escaped_secret_is_hidden is_hidden 'ZZ&amp;b' '<a passwd="ZZ&amp;b"/>'
+check escaped_url_is_hidden is_hidden u:ZZ@h '<a name="u&#58;ZZ&#64;h"/>'
+check cdata_is_hidden is_hidden ZZ_data '<a><?note ZZ?><![CDATA[ZZ_data]]></a>'
+check text_is_hidden is_hidden ZZ_text '<a>\n\tZZ_text\n\tg\n\t\t\t</a>'
+check disabled_element_is_hidden is_hidden ZZ '<a><!-- logged <b id="ZZ" passwd="ZZ"/> --></a>'
+check foreign_attribute_is_hidden is_hidden ZZ_name '<a xmlns:x="urn:ZZ" x:name="ZZ_name"/>'
+check allowed_value_stays_escaped is_unchanged '<a id="" name="&lt;&quot;&amp;&#10;"/>'
+check unwritable_secrets_are_an_error fails xml /dev/full
+check missing_secrets_are_an_error fails text "$tmp/none"
