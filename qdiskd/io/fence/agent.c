@@ -9,12 +9,11 @@
 
 #include "io/config/agent_args.h"
 #include "io/config/config.h"
+#include "io/config/known_agents.h"
 #include "io/system/libexec.h"
 
 #define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define METADATA_TIMEOUT_MS 20000u
-
-#define POWER_PLUGINS "external/ec2 external/ipmi external/libvirt external/vcenter"
 
 /* Exit statuses of the fence agent API, and the shell's for a program that it cannot find. */
 enum { AGENT_SUCCESS = 0, AGENT_STATUS_OFF = 2, AGENT_NOT_FOUND = 127 };
@@ -60,25 +59,13 @@ bool fence_agent_missing(struct fence_session *s, const char *agent)
 	return s->metadata_status == AGENT_NOT_FOUND;
 }
 
-/* Return the agent's name without its directory. */
-static const char *base_name(const char *agent)
-{
-	const char *slash = strrchr(agent, '/');
-
-	return slash ? slash + 1 : agent;
-}
-
-static bool is_named(const char *agent, const char *names)
-{
-	return qd_text_is_one_of(base_name(agent), strlen(base_name(agent)), names);
-}
-
-/* The two names are listed so that a failure to read the metadata cannot skip the key check. */
+/* The name counts too, so that a failure to read the metadata cannot skip the key check. */
 bool fence_agent_uses_keys(struct fence_session *s, const char *agent)
 {
 	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
 
-	return (metadata->fabric_fencing && metadata->on_target) || is_named(agent, QD_KEY_AGENTS);
+	return (metadata->fabric_fencing && metadata->on_target) ||
+	       agent_has_trait(agent, AGENT_USES_KEYS);
 }
 
 enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent, const char *args)
@@ -86,14 +73,10 @@ enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent,
 	const struct clusterconf_agent *metadata;
 	char value[CLUSTERCONF_WORD_LEN];
 
-	/* Linux-HA plugins cannot be asked what they do, but these are known to control the power. */
-	if (qd_text_is_one_of(agent, strlen(agent), POWER_PLUGINS))
+	if (agent_has_trait(agent, AGENT_POWER_PLUGIN))
 		return FENCE_EFFECT_POWER;
 	metadata = fence_agent_metadata(s, agent);
-
-	/* These agents claim to reboot, but their success says nothing about the node. */
-	if (strncmp(base_name(agent), "fence_heuristics_", strlen("fence_heuristics_")) == 0 ||
-	    is_named(agent, "fence_evacuate"))
+	if (agent_has_trait(agent, AGENT_NO_EFFECT))
 		return FENCE_EFFECT_NONE;
 
 	/* The node keeps running if the agent needs unfencing, or with fence_azure_arm's
@@ -107,9 +90,7 @@ enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent,
 	/* A power agent can reboot the node and can report whether it is on. */
 	if (metadata->has_reboot && metadata->has_status)
 		return FENCE_EFFECT_POWER;
-
-	/* These stop the node, or prove that its kernel has crashed, but have no status action. */
-	if (is_named(agent, "fence_kdump fence_ovh fence_rcd_serial fence_watchdog"))
+	if (agent_has_trait(agent, AGENT_STOPS_WITHOUT_STATUS))
 		return FENCE_EFFECT_POWER;
 	return FENCE_EFFECT_UNKNOWN;
 }

@@ -13,6 +13,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "io/config/known_agents.h"
 #include "io/pacemaker/tools.h"
 #include "io/system/clock.h"
 
@@ -57,7 +58,7 @@ static enum fence_effect device_effect(struct fence_session *s, const struct cib
 {
 	if (device->isolates)
 		return FENCE_EFFECT_STORAGE;
-	if (strcmp(device->agent, "fence_qdisk") != 0)
+	if (!agent_has_trait(device->agent, AGENT_NEEDS_QDISKD))
 		return fence_agent_effect(s, device->agent, "");
 	return own_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
 }

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "io/config/agent_args.h"
+#include "io/config/known_agents.h"
 #include "io/system/clock.h"
 #include "io/system/file.h"
 
@@ -217,8 +218,8 @@ static bool method_needs_a_crash(const struct fence_session *s,
 				 const struct qd_fence_method *method)
 {
 	for (uint32_t i = 0; i < method->device_count; i++) {
-		if (strcmp(qd_config_text(s->task.config, method->device[i].agent),
-			   "fence_kdump") == 0)
+		if (agent_has_trait(qd_config_text(s->task.config, method->device[i].agent),
+				    AGENT_NEEDS_CRASH))
 			return true;
 	}
 	return false;

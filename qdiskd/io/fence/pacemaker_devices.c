@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "io/config/known_agents.h"
 #include "io/pacemaker/tools.h"
 #include "io/system/clock.h"
 
@@ -75,14 +76,13 @@ static void device_set(struct device *device, enum health health, const char *fi
 /* fence_kdump only listens for a crashed node. For any other node it fails, and so does its level. */
 static bool is_kdump(const char *agent)
 {
-	return strcmp(agent, "fence_kdump") == 0;
+	return agent_has_trait(agent, AGENT_NEEDS_CRASH);
 }
 
 /* A heuristic only checks a condition. */
 static bool is_auxiliary(const char *agent)
 {
-	return is_kdump(agent) ||
-	       strncmp(agent, "fence_heuristics_", strlen("fence_heuristics_")) == 0;
+	return is_kdump(agent) || agent_has_trait(agent, AGENT_CONDITION);
 }
 
 static void device_add(struct examination *x, const char *id)
@@ -96,7 +96,7 @@ static void device_add(struct examination *x, const char *id)
 	device->hint = cib_device_find(x->cib, id);
 	if (is_auxiliary(agent_of(device)))
 		device_set(device, AUXILIARY, "is not tested, because it fences no running node");
-	else if (strcmp(id, "watchdog") == 0 || strcmp(agent_of(device), "fence_watchdog") == 0)
+	else if (strcmp(id, "watchdog") == 0 || agent_has_trait(agent_of(device), AGENT_WATCHDOG))
 		device_set(device, UNTESTED, "NOT TESTED: a watchdog cannot be queried");
 	else
 		device_set(device, SILENT, "FAILS: it did not answer in time");
@@ -406,7 +406,7 @@ bool fence_pacemaker_has_own_devices(struct fence_session *s)
 
 	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
 		if (cib_device_targets(&cib->device[i], node) &&
-		    strcmp(cib->device[i].agent, "fence_qdisk") == 0)
+		    agent_has_trait(cib->device[i].agent, AGENT_NEEDS_QDISKD))
 			return false;
 	}
 	return cib && cib_has_fencing(cib, node);

@@ -3,14 +3,11 @@
  * no-quorum-policy=freeze and outage mode, and "qdisk-tool check" recommends that policy. */
 #include "session.h"
 
-#include <string.h>
+#include "io/config/known_agents.h"
 
 bool fence_agent_powers_off(struct fence_session *s, const char *agent)
 {
-	/* These depend on shared storage or on the cooperation of the node. */
-	static const char indirect[] = "fence_qdisk fence_sbd fence_kdump fence_watchdog";
-
-	return !qd_text_is_one_of(agent, strlen(agent), indirect) &&
+	return !agent_has_trait(agent, AGENT_INDIRECT) &&
 	       fence_agent_effect(s, agent, "") == FENCE_EFFECT_POWER;
 }
 

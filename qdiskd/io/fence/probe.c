@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "io/config/agent_args.h"
+#include "io/config/known_agents.h"
 #include "io/corosync/cs.h"
 #include "io/pacemaker/tools.h"
 #include "io/system/clock.h"
@@ -88,7 +89,8 @@ static bool device_answers_agent(struct fence_session *s, const struct qd_config
 /* fence_kdump only listens for a crashed node, so it cannot fence one that is running. */
 static bool turns_something_off(struct fence_session *s, const char *agent, const char *args)
 {
-	return agent_args_action(args) != AGENT_ACTION_ON && strcmp(agent, "fence_kdump") != 0 &&
+	return agent_args_action(args) != AGENT_ACTION_ON &&
+	       !agent_has_trait(agent, AGENT_NEEDS_CRASH) &&
 	       fence_agent_effect(s, agent, args) != FENCE_EFFECT_NONE;
 }
 

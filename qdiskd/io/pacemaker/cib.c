@@ -11,6 +11,7 @@
 #include <strings.h>
 #include <sys/param.h>
 
+#include "io/config/known_agents.h"
 #include "io/config/tree.h"
 
 /* Pacemaker's spellings of the two boolean values. Case does not matter. */
@@ -65,30 +66,59 @@ static bool may_differ(const struct clusterconf_element *e, const char *names, c
 	return false;
 }
 
-/* Convert a Pacemaker duration such as "90", "90s", "5 min" or "PT5M". A value that is not
- * understood counts as the longest, because a limit that is too short would prevent fencing. */
-static uint32_t duration_ms(const char *text)
+/* Return the milliseconds of the unit, which has `size` bytes, or 0 if it is unknown. */
+static uint32_t unit_ms(const char *unit, size_t size)
 {
-	static const struct {
-		const char *names;
-		uint32_t ms;
-	} units[] = {
-		{ "ms msec", 1 }, { "s sec", 1000 }, { "m min", 60000 }, { "h hr", 3600000 }
-	};
-	const char *digits = strncmp(text, "PT", 2) == 0 ? text + 2 : text;
-	char *unit;
-	unsigned long number = strtoul(digits, &unit, 10);
+	if (size == 0 || qd_text_is_one_of(unit, size, "s sec"))
+		return 1000;
+	if (qd_text_is_one_of(unit, size, "ms msec"))
+		return 1;
+	if (qd_text_is_one_of(unit, size, "m min"))
+		return 60000;
+	return qd_text_is_one_of(unit, size, "h hr") ? 3600000 : 0;
+}
 
-	if (unit == digits || number > QD_MS_MAX)
-		return QD_MS_MAX;
-	unit += strspn(unit, " ");
-	for (size_t i = 0; i < sizeof(units) / sizeof(units[0]); i++) {
-		const char *name = *unit ? unit : "s";
+/* Read a number such as "1.5" in thousandths, and advance the text. False if there is none. */
+static bool thousandths_read(const char **text, uint64_t *ret)
+{
+	char *end;
+	const unsigned long whole = strtoul(*text, &end, 10);
 
-		if (qd_text_is_one_of(name, strlen(name), units[i].names))
-			return (uint32_t)MIN((uint64_t)number * units[i].ms, QD_MS_MAX);
+	if (end == *text || whole > QD_MS_MAX)
+		return false;
+	*ret = (uint64_t)whole * 1000;
+	if (*end == '.') {
+		end++;
+		for (uint64_t weight = 100; *end >= '0' && *end <= '9'; weight /= 10)
+			*ret += weight * (uint64_t)(*end++ - '0');
 	}
-	return QD_MS_MAX;
+	*text = end + strspn(end, " ");
+	return true;
+}
+
+bool cib_duration_parse(const char *text, uint64_t *ret_ms)
+{
+	uint64_t ms = 0, thousandths;
+
+	if (strncasecmp(text, "PT", 2) == 0 && text[2])
+		text += 2;
+	for (size_t size; *text; text += size + strspn(text + size, " ")) {
+		if (!thousandths_read(&text, &thousandths))
+			return false;
+		size = strcspn(text, " 0123456789");
+		if (unit_ms(text, size) == 0)
+			return false;
+		ms += thousandths * unit_ms(text, size) / 1000;
+	}
+	*ret_ms = ms;
+	return true;
+}
+
+uint32_t cib_duration_ms(const char *text)
+{
+	uint64_t ms;
+
+	return cib_duration_parse(text, &ms) ? (uint32_t)MIN(ms, QD_MS_MAX) : QD_MS_MAX;
 }
 
 /* Return the longest duration that a pair below `e` gives one of these names, or 0. A list of
@@ -100,8 +130,8 @@ static uint32_t longest_ms(const struct clusterconf_element *e, const char *name
 	for_each_below (pair, e, "nvpair") {
 		const char *value = clusterconf_get(pair, "value");
 
-		if (value && value[0] && is_one_of(pair, "name", names))
-			longest = MAX(longest, duration_ms(value));
+		if (value && is_one_of(pair, "name", names))
+			longest = MAX(longest, cib_duration_ms(value));
 	}
 	return longest;
 }
@@ -184,9 +214,9 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 	cib->watchdog_fences =
 		cib->have_watchdog &&
 		longest_ms(options, "stonith-watchdog-timeout fencing-watchdog-timeout") > 0;
-	cib->delayed_by_priority = longest_ms(options, "priority-fencing-delay") > 0;
-	cib->compares_priorities = cib->delayed_by_priority ||
-				   longest_ms(options, "qdisk-saved-priority-fencing-delay") > 0;
+	cib->delayed_by_priority = longest_ms(options, CIB_PRIORITY_DELAY) > 0;
+	cib->compares_priorities =
+		cib->delayed_by_priority || longest_ms(options, CIB_SAVED CIB_PRIORITY_DELAY) > 0;
 	cib->timeout_ms = longest_ms(
 		top, "stonith-timeout fencing-timeout pcmk_reboot_timeout pcmk_off_timeout");
 }
@@ -294,8 +324,7 @@ static void nodes_read(const struct clusterconf_element *top, struct cib *cib)
 
 /* ---- Fence devices ---- */
 
-/* Return true if the parameters in `e` have rules, or refer to ones that are defined elsewhere. */
-static bool needs_evaluation(const struct clusterconf_element *e)
+bool cib_needs_evaluation(const struct clusterconf_element *e)
 {
 	for_each_child (set, e, "instance_attributes") {
 		if (clusterconf_get(set, "id-ref") || clusterconf_child(set, "rule"))
@@ -328,7 +357,7 @@ static bool may_fence(const struct primitive *p, const char *name)
 	bool has_list = false;
 
 	for (size_t i = 0; i < sizeof(sources) / sizeof(sources[0]); i++) {
-		if (needs_evaluation(sources[i]) ||
+		if (cib_needs_evaluation(sources[i]) ||
 		    may_differ(sources[i], "pcmk_host_check", "static-list"))
 			return true;
 		for_each_below (pair, sources[i], "nvpair") {
@@ -370,7 +399,7 @@ static void parameters_read(const struct clusterconf_element *e, struct cib_devi
 		name_copy(device->address, value_below(e, "ip ipaddr"), "");
 	device->isolates |= may_be(e, "provides", "unfencing") ||
 			    may_differ(e, "network_fencing network-fencing", FALSE_WORDS);
-	device->delayed |= longest_ms(e, "pcmk_delay_base pcmk_delay_max delay") > 0;
+	device->delayed |= longest_ms(e, CIB_DEVICE_DELAYS) > 0;
 	device->aptpl |= value_below(e, "aptpl") != NULL;
 	device->status_timeout_ms =
 		MAX(device->status_timeout_ms, longest_ms(e, "pcmk_status_timeout"));
@@ -495,6 +524,7 @@ static int document_read(const char *file, const struct clusterconf_element *roo
 	memset(ret, 0, sizeof(*ret));
 	if (!top)
 		return root ? 0 : -EINVAL;
+	ret->configuration = top;
 	properties_read(top, ret);
 	addresses_read(top, ret);
 	ret->has_health_agent = has_health_agent(top);
@@ -608,31 +638,23 @@ bool cib_has_fencing(const struct cib *cib, const struct cib_node *node)
 
 bool cib_device_uses_keys(const struct cib_device *device)
 {
-	return qd_text_is_one_of(device->agent, strlen(device->agent), QD_KEY_AGENTS);
+	return agent_has_trait(device->agent, AGENT_USES_KEYS);
 }
 
 bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
 		if (cib_device_targets(d, node) &&
-		    qd_text_is_one_of(d->agent, strlen(d->agent),
-				      "fence_sbd external/sbd fence_watchdog"))
+		    agent_has_trait(d->agent, AGENT_NEEDS_QUORUM_LOSS))
 			return true;
 	}
 	return cib->have_watchdog;
 }
 
-/* These agents disable a port of a switch. Their metadata tells Pacemaker that they need unfencing,
- * so the CIB does not have to. */
-static bool disables_a_port(const struct cib_device *device)
-{
-	return qd_text_is_one_of(device->agent, strlen(device->agent),
-				 "fence_brocade fence_cisco_mds fence_ifmib fence_sanbox2");
-}
-
 static bool only_isolates(const struct cib_device *device)
 {
-	return device->isolates || cib_device_uses_keys(device) || disables_a_port(device);
+	return device->isolates || cib_device_uses_keys(device) ||
+	       agent_has_trait(device->agent, AGENT_DISABLES_PORT);
 }
 
 /* A level succeeds only if all of its devices do, so one that stops the node is enough. */
@@ -646,7 +668,7 @@ static bool level_only_isolates(const struct cib *cib, const char *list)
 
 		if (device && only_isolates(device))
 			isolates = true;
-		else if (!device || !strstr(device->agent, "fence_heuristics_"))
+		else if (!device || !agent_has_trait(device->agent, AGENT_CONDITION))
 			return false;
 	}
 	return isolates;

@@ -27,6 +27,15 @@
 #define CIB_LEVELS_MAX	  256u
 #define CIB_LEVEL_LEN	  1024u /* bytes in the list of a level's devices, including the NUL */
 
+/** The parameters of a fence device that delay it, and the cluster property that does. */
+#define CIB_DEVICE_DELAYS  "pcmk_delay_base pcmk_delay_max delay"
+#define CIB_PRIORITY_DELAY "priority-fencing-delay"
+
+/** The prefix of the names under which add-disk saves the settings that it changes. */
+#define CIB_SAVED "qdisk-saved-"
+
+struct clusterconf_element;
+
 /** A cluster node. The CIB keeps former nodes, so two entries may have the same ID. */
 struct cib_node {
 	uint32_t id; /* its node ID in corosync */
@@ -70,6 +79,8 @@ enum cib_policy {
  * a rule. The structure is too large for the stack.
  */
 struct cib {
+	/* The element <configuration>, or NULL. It is valid until another XML document is parsed. */
+	const struct clusterconf_element *configuration;
 	bool fencing_disabled; /* stonith-enabled or fencing-enabled is false */
 	bool maintenance_mode;
 	bool no_startup_fencing; /* startup-fencing is false */
@@ -110,6 +121,18 @@ int cib_parse(const char *xml, size_t size, struct cib *ret, char *error, size_t
 
 /** Read and parse a file. Return as cib_parse(), or the negative errno of a failed read. */
 int cib_read(const char *path, struct cib *ret, char *error, size_t error_size);
+
+/** Convert a duration such as "90", "1.5s", "5 min" or "PT1M30S". False if it has another form. */
+bool cib_duration_parse(const char *text, uint64_t *ret_ms);
+
+/**
+ * Return a duration, at most QD_MS_MAX, or 0 for "". A value that is not understood counts as the
+ * longest, because a limit that is too short would prevent fencing.
+ */
+uint32_t cib_duration_ms(const char *text);
+
+/** Return true if the parameters in `e` have rules, or refer to ones that are defined elsewhere. */
+bool cib_needs_evaluation(const struct clusterconf_element *e);
 
 /**
  * Find Pacemaker's entry for a corosync node. If corosync.conf has no name for a node, Pacemaker

@@ -12,7 +12,6 @@
 
 #include "io/disk/discover.h"
 #include "io/disk/kind.h"
-#include "io/fence/session.h"
 
 /* ---- XML ---- */
 
@@ -131,52 +130,6 @@ static int file_check(char **args)
 	helper_fail("%s", reason);
 }
 
-/* ---- Power fencing ---- */
-
-static void output_print(void *arg, enum fence_msg kind, const char *text)
-{
-	(void)arg;
-	if (kind == FENCE_MSG_OUTPUT)
-		(void)fprintf(stderr, "%s\n", text);
-}
-
-/* Return the session in which agents are run. It lasts until the program exits. */
-static struct fence_session *session_get(void)
-{
-	static struct fence_session *session;
-	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
-
-	if (!session)
-		session = fence_session_new(&task, NULL, output_print, NULL);
-	if (!session)
-		helper_fail("fence agents cannot be run: %m");
-	return session;
-}
-
-/*
- * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no other kind of
- * fencing, such as storage fencing or sbd.
- */
-static int power_fencing(char **args)
-{
-	static struct cib cib; /* large */
-	char error[256] = "";
-	qd_mask nodes = 0;
-
-	if (cib_read(args[0], &cib, error, sizeof(error)) != 0)
-		helper_fail("%s", error);
-	for (char **id = args + 1; *id; id++) {
-		const unsigned long number = strtoul(*id, NULL, 10);
-
-		if (number < 1 || number > QD_NODE_MAX)
-			helper_fail("%s is not a node ID from 1 to %d", *id, QD_NODE_MAX);
-		nodes |= qd_bit((uint32_t)number);
-	}
-	if (!fence_pacemaker_powers_off(session_get(), &cib, nodes))
-		helper_fail("Pacemaker's fencing may leave a node running");
-	return 0;
-}
-
 /* ---- The commands ---- */
 
 static const struct {
@@ -198,7 +151,10 @@ static const struct {
 	{ "device-counted", helper_device_counted, 0, INT_MAX },
 	{ "device-absent", helper_device_absent, 0, 0 },
 	{ "xpath", xpath, 2, 2 },
-	{ "power-fencing", power_fencing, 2, INT_MAX },
+	{ "power-fencing", helper_power_fencing, 2, INT_MAX },
+	{ "cib-has", helper_cib_has, 2, 2 },
+	{ "cib-list", helper_cib_list, 2, 3 },
+	{ "seconds", helper_seconds, 1, 1 },
 	{ "is-configured", is_configured, 3, 3 },
 	{ "file-check", file_check, 1, 1 },
 	{ "uuid", uuid_print, 1, 1 },

@@ -67,6 +67,37 @@ int helper_device_counted(char **args);
 /** Succeed if no node has a quorum device, and the cluster is quorate. */
 int helper_device_absent(char **args);
 
+/* ---- Pacemaker's configuration (cib_questions.c) ---- */
+
+/**
+ * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no other kind
+ * of fencing, such as storage fencing or sbd.
+ */
+int helper_power_fencing(char **args);
+
+/**
+ * CIB FACT: succeed if the fact holds, and otherwise fail without a message. The facts are
+ * configuration, fencing-disabled, policy-freeze, policy-ignore, racing-device and race-delay.
+ */
+int helper_cib_has(char **args);
+
+/**
+ * CIB LIST [NODE]: print one of these lists, with a line for each entry; see cib_change.h.
+ *
+ *   delays-to-remove    "DEVICE|NAME|VALUE", where DEVICE is empty for a cluster property
+ *   delays-to-restore   the same; a value that was set after add-disk replaces the saved one
+ *   saved-durations     each duration in the delays that add-disk has saved
+ *   replaceable-policy  the no-quorum-policy, if add-disk may replace it
+ *   undelayed-devices   the devices that need a delay for two_node; fails if none is editable
+ *   qdisk-devices       the devices that need qdiskd
+ *   saved-settings      the names of the settings that add-disk has saved
+ *   node-devices        the devices that serve only NODE
+ */
+int helper_cib_list(char **args);
+
+/** DURATION: print it in seconds, rounded up. Fails without a message if it is not understood. */
+int helper_seconds(char **args);
+
 /* ---- The lock (lock.c) ---- */
 
 /**

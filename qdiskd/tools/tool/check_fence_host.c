@@ -5,6 +5,7 @@
  */
 #include "cmd_check.h"
 #include "io/config/agent_args.h"
+#include "io/config/known_agents.h"
 #include "io/system/file.h"
 
 #include <glob.h>
@@ -62,7 +63,7 @@ static bool scsi_lacks_aptpl(const struct qd_config *c, const struct qd_fence_de
 	const char *args = qd_config_text(c, device->args);
 	char value[1];
 
-	return strcmp(basename(agent), "fence_scsi") == 0 &&
+	return agent_has_trait(agent, AGENT_NEEDS_APTPL) &&
 	       !agent_args_get(args, "aptpl", value, sizeof(value));
 }
 

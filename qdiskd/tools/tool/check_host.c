@@ -13,6 +13,7 @@
 
 #include "io/config/agent_args.h"
 #include "io/config/config.h"
+#include "io/config/known_agents.h"
 #include "io/disk/kind.h"
 #include "io/disk/identity.h"
 #include "io/fence/session.h"
@@ -161,7 +162,7 @@ void tool_check_disk(const struct qd_config *config, struct check_disk_info *ret
 static bool has_fence_qdisk(const struct cib *cib)
 {
 	for (uint32_t i = 0; i < cib->device_count; i++) {
-		if (strcmp(cib->device[i].agent, "fence_qdisk") == 0)
+		if (agent_has_trait(cib->device[i].agent, AGENT_NEEDS_QDISKD))
 			return true;
 	}
 	return false;
@@ -211,6 +212,13 @@ static bool freeze_is_safe(const struct cib *cib, qd_mask nodes)
 	return safe;
 }
 
+/* With fence_qdisk, the effect of a fencing depends on cluster.conf and not on the CIB. */
+static bool methods_decide(const struct cib *cib)
+{
+	return has_fence_qdisk(cib) && !cib->fencing_disabled &&
+	       !cib_fencing_may_leave_running(cib);
+}
+
 /* Explain what no-quorum-policy means for a brief loss of quorum, which a quorum disk can cause. */
 static void policy_check(const struct cib *cib, const struct qd_params *p,
 			 struct check_report *report)
@@ -220,7 +228,6 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
 	static const char power[] =
 		"use fencing that always turns the node off; keep the policy, because DLM needs it";
-	const bool fences = !cib->fencing_disabled && cib_has_fencing(cib, NULL);
 	const bool powers_off = freeze_is_safe(cib, p->nodes);
 
 	if (cib->policy == CIB_POLICY_IGNORE)
@@ -228,7 +235,7 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 			report, QD_SEV_ERROR, "quorum-ignored",
 			powers_off || cib->has_dlm ? freeze : stop,
 			"Pacemaker's no-quorum-policy is ignore, so a partition without quorum starts resources and fences");
-	else if (cib->policy == CIB_POLICY_FREEZE && fences && !cib_fencing_may_leave_running(cib))
+	else if (cib->policy == CIB_POLICY_FREEZE && (powers_off || methods_decide(cib)))
 		check_add_finding(
 			report, QD_SEV_INFO, "quorum-policy", "",
 			"Pacemaker's no-quorum-policy is freeze, so a node without quorum keeps its services until it is fenced, and starts none");

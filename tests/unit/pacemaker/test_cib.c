@@ -227,7 +227,8 @@ TEST(longest_fencing_timeout_is_recorded)
 	   900000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "PT5M"), ""), 300000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "2 min"), ""), 120000);
-	is(timeout_ms(NVPAIR("stonith-timeout", "PT1M30S"), ""), QD_MS_MAX);
+	is(timeout_ms(NVPAIR("stonith-timeout", "PT1M30S"), ""), 90000);
+	is(timeout_ms(NVPAIR("stonith-timeout", "P1D"), ""), QD_MS_MAX);
 }
 
 static uint32_t digest(const char *options, const char *resources, const char *rest)

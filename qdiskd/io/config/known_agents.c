@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The list of fence agents. See known_agents.h. */
+#include "known_agents.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+static const struct {
+	const char *pattern;
+	unsigned traits;
+} agents[] = {
+	{ "external/ec2", AGENT_POWER_PLUGIN },
+	{ "external/ipmi", AGENT_POWER_PLUGIN },
+	{ "external/libvirt", AGENT_POWER_PLUGIN },
+	{ "external/sbd", AGENT_NEEDS_QUORUM_LOSS },
+	{ "external/vcenter", AGENT_POWER_PLUGIN },
+	{ "fence_brocade", AGENT_DISABLES_PORT },
+	{ "fence_cisco_mds", AGENT_DISABLES_PORT },
+	{ "fence_compute", AGENT_CANNOT_RACE },
+	{ "fence_dummy", AGENT_CANNOT_RACE },
+	{ "fence_evacuate", AGENT_NO_EFFECT },
+	{ "fence_heuristics_*", AGENT_CONDITION | AGENT_NO_EFFECT | AGENT_CANNOT_RACE },
+	{ "fence_ifmib", AGENT_DISABLES_PORT },
+	{ "fence_kdump",
+	  AGENT_NEEDS_CRASH | AGENT_STOPS_WITHOUT_STATUS | AGENT_INDIRECT | AGENT_CANNOT_RACE },
+	{ "fence_mpath", AGENT_USES_KEYS },
+	{ "fence_ovh", AGENT_STOPS_WITHOUT_STATUS },
+	{ "fence_qdisk", AGENT_NEEDS_QDISKD | AGENT_INDIRECT | AGENT_CANNOT_RACE },
+	{ "fence_rcd_serial", AGENT_STOPS_WITHOUT_STATUS },
+	{ "fence_sanbox2", AGENT_DISABLES_PORT },
+	{ "fence_sbd", AGENT_NEEDS_QUORUM_LOSS | AGENT_INDIRECT },
+	{ "fence_scsi", AGENT_USES_KEYS | AGENT_NEEDS_APTPL },
+	{ "fence_watchdog", AGENT_WATCHDOG | AGENT_NEEDS_QUORUM_LOSS | AGENT_STOPS_WITHOUT_STATUS |
+				    AGENT_INDIRECT | AGENT_CANNOT_RACE },
+	{ "null", AGENT_CANNOT_RACE },
+	{ "suicide", AGENT_CANNOT_RACE },
+};
+
+bool agent_has_trait(const char *agent, enum agent_trait trait)
+{
+	for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
+		/* The directory is a part of the name only for a Linux-HA plugin. */
+		const char *name = strchr(agents[i].pattern, '/') ? agent : basename(agent);
+
+		if (fnmatch(agents[i].pattern, name, FNM_CASEFOLD) == 0)
+			return agents[i].traits & (unsigned)trait;
+	}
+	return false;
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * The part of the CIB's reader that decides what add-disk, remove-disk and remove-node must edit.
+ * qdisk-cib asks through qdisk-setup-helper, and applies the edits.
+ *
+ * These functions use cib->configuration, so no other XML document may have been parsed since the
+ * CIB. The strings that they provide belong to that tree.
+ */
+#ifndef QD_PACEMAKER_CIB_CHANGE_H
+#define QD_PACEMAKER_CIB_CHANGE_H
+
+#include "cib.h"
+
+/** The size of a buffer for one duration, including the NUL. */
+#define CIB_DURATION_LEN 128u
+
+/** A setting that can hold a fence delay. */
+struct cib_delay {
+	const char *device; /* the ID of its fence device; "" for a cluster property */
+	const char *name;
+	const char *value; /* "" if it is not set */
+	const char *saved; /* the value that add-disk has removed; "" if there is none */
+	bool editable; /* false if the device's parameters use rules, references or several sets */
+};
+
+/** Visit each such setting of the cluster, and of each fence device that has no template. */
+void cib_delays_visit(const struct cib *cib, void (*visit)(const struct cib_delay *delay));
+
+/** Copy the first duration of a delay such as "5s" or "n1:0;n2:5", and advance. False at the end. */
+bool cib_delay_next(const char **delay, char ret_duration[CIB_DURATION_LEN]);
+
+/**
+ * Return the no-quorum-policy if add-disk may replace it with freeze, or "default" if none is set.
+ * Return NULL if it has a rule, is neither stop nor ignore, or has been set again since add-disk.
+ */
+const char *cib_replaceable_policy(const struct cib *cib);
+
+/** Return true if an enabled device can fence a node that has quorum, without qdiskd. */
+bool cib_can_race(const struct cib *cib);
+
+/** Return true if a delay lets one node of a pair use such a device before the other node does. */
+bool cib_race_has_delay(const struct cib *cib);
+
+/** Visit each such device that is editable and has no random delay. False if none is editable. */
+bool cib_undelayed_devices_visit(const struct cib *cib, void (*visit)(const char *id));
+
+/** Visit each fence device and each template that needs qdiskd, even if it is disabled. */
+void cib_qdisk_devices_visit(const struct cib *cib, void (*visit)(const char *id));
+
+/** Visit each setting that add-disk has saved. */
+void cib_saved_settings_visit(const struct cib *cib, void (*visit)(const char *name));
+
+/** Visit each fence device that certainly serves only this node, and is in no group or clone. */
+void cib_node_devices_visit(const struct cib *cib, const char *node, void (*visit)(const char *id));
+
+#endif

@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The commands of qdisk-setup-helper through which qdisk-cib asks the CIB's reader; see helper.h. */
+#include <inttypes.h>
+#include <libxml/parser.h>
+#include <string.h>
+
+#include "helper.h"
+#include "io/fence/session.h"
+#include "io/pacemaker/cib_change.h"
+
+/* The status section of a live CIB can be larger than the reader accepts. */
+static void status_remove(xmlDoc *doc)
+{
+	for (xmlNode *e = xmlFirstElementChild(xmlDocGetRootElement(doc)); e;
+	     e = xmlNextElementSibling(e)) {
+		if (strcmp((const char *)e->name, "status") == 0) {
+			xmlUnlinkNode(e);
+			xmlFreeNode(e);
+			return;
+		}
+	}
+}
+
+/* Return the CIB in static memory, or exit. The parser's own messages could quote a password. */
+static const struct cib *cib_load(const char *path)
+{
+	static struct cib cib; /* large */
+	xmlDoc *doc =
+		xmlReadFile(path, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+	char error[256] = "out of memory";
+	xmlChar *text = NULL;
+	int size = 0;
+
+	if (!doc)
+		helper_fail("%s cannot be read as XML", path);
+	status_remove(doc);
+	xmlDocDumpMemory(doc, &text, &size);
+	xmlFreeDoc(doc);
+	if (!text || cib_parse((const char *)text, (size_t)size, &cib, error, sizeof(error)) != 0)
+		helper_fail("%s", error);
+	xmlFree(text);
+	return &cib;
+}
+
+/* ---- Facts ---- */
+
+static void output_print(void *arg, enum fence_msg kind, const char *text)
+{
+	(void)arg;
+	if (kind == FENCE_MSG_OUTPUT)
+		(void)fprintf(stderr, "%s\n", text);
+}
+
+/* Return the session in which agents are run. It lasts until the program exits. */
+static struct fence_session *session_get(void)
+{
+	static struct fence_session *session;
+	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
+
+	if (!session)
+		session = fence_session_new(&task, NULL, output_print, NULL);
+	if (!session)
+		helper_fail("fence agents cannot be run: %m");
+	return session;
+}
+
+int helper_power_fencing(char **args)
+{
+	const struct cib *cib = cib_load(args[0]);
+	qd_mask nodes = 0;
+
+	for (char **id = args + 1; *id; id++) {
+		const unsigned long number = strtoul(*id, NULL, 10);
+
+		if (number < 1 || number > QD_NODE_MAX)
+			helper_fail("%s is not a node ID from 1 to %d", *id, QD_NODE_MAX);
+		nodes |= qd_bit((uint32_t)number);
+	}
+	if (!fence_pacemaker_powers_off(session_get(), cib, nodes))
+		helper_fail("Pacemaker's fencing may leave a node running");
+	return 0;
+}
+
+static bool fact_holds(const struct cib *cib, const char *fact)
+{
+	if (strcmp(fact, "configuration") == 0)
+		return cib->configuration != NULL;
+	if (strcmp(fact, "fencing-disabled") == 0)
+		return cib->fencing_disabled;
+	if (strcmp(fact, "policy-freeze") == 0)
+		return cib->policy == CIB_POLICY_FREEZE;
+	if (strcmp(fact, "policy-ignore") == 0)
+		return cib->policy == CIB_POLICY_IGNORE;
+	if (strcmp(fact, "racing-device") == 0)
+		return cib_can_race(cib);
+	if (strcmp(fact, "race-delay") == 0)
+		return cib_race_has_delay(cib);
+	helper_fail("there is no fact '%s'", fact);
+}
+
+int helper_cib_has(char **args)
+{
+	return fact_holds(cib_load(args[0]), args[1]) ? 0 : 1;
+}
+
+/* ---- Lists ---- */
+
+/* `text` may be NULL. */
+static void line_print(const char *text)
+{
+	if (text)
+		puts(text);
+}
+
+static void removal_print(const struct cib_delay *d)
+{
+	if (d->editable && cib_duration_ms(d->value) > 0)
+		printf("%s|%s|%s\n", d->device, d->name, d->value);
+}
+
+static void restoration_print(const struct cib_delay *d)
+{
+	if (d->editable && d->saved[0])
+		printf("%s|%s|%s\n", d->device, d->name, d->value[0] ? d->value : d->saved);
+}
+
+static void saved_durations_print(const struct cib_delay *d)
+{
+	const char *rest = d->saved;
+	char duration[CIB_DURATION_LEN];
+
+	while (cib_delay_next(&rest, duration))
+		puts(duration);
+}
+
+int helper_cib_list(char **args)
+{
+	const struct cib *cib = cib_load(args[0]);
+	const char *list = args[1], *node = args[2];
+
+	if (strcmp(list, "undelayed-devices") == 0)
+		return cib_undelayed_devices_visit(cib, line_print) ? 0 : 1;
+	if (strcmp(list, "delays-to-remove") == 0)
+		cib_delays_visit(cib, removal_print);
+	else if (strcmp(list, "delays-to-restore") == 0)
+		cib_delays_visit(cib, restoration_print);
+	else if (strcmp(list, "saved-durations") == 0)
+		cib_delays_visit(cib, saved_durations_print);
+	else if (strcmp(list, "replaceable-policy") == 0)
+		line_print(cib_replaceable_policy(cib));
+	else if (strcmp(list, "qdisk-devices") == 0)
+		cib_qdisk_devices_visit(cib, line_print);
+	else if (strcmp(list, "saved-settings") == 0)
+		cib_saved_settings_visit(cib, line_print);
+	else if (strcmp(list, "node-devices") == 0 && node)
+		cib_node_devices_visit(cib, node, line_print);
+	else
+		helper_fail("there is no list '%s'", list);
+	return 0;
+}
+
+int helper_seconds(char **args)
+{
+	uint64_t ms;
+
+	if (!cib_duration_parse(args[0], &ms))
+		return 1;
+	printf("%" PRIu64 "\n", (ms + 999) / 1000);
+	return 0;
+}
