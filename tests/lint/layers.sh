@@ -117,6 +117,14 @@ pacemaker_calls() {
 	grep -rnE --include='qdisk-*' --exclude-dir=pacemaker "^[^#\"']*\\b$tools " qdiskd
 }
 
+# Print each line of the scripts that change a cluster that is wider than 100 columns.
+wide_script_lines() {
+	local script
+	for script in qdiskd/tools/change/qdisk-* qdiskd/io/pacemaker/qdisk-*; do
+		expand "$script" | grep -HnE --label="$script" '.{101}'
+	done
+}
+
 # variables: print the nonempty writable sections of the object files named on standard input.
 # .data.rel.ro is exempt, because it is read-only at run time.
 variables() {
@@ -253,6 +261,7 @@ else
 fi
 
 pacemaker_calls | nothing only_one_directory_runs_pacemakers_tools
+wide_script_lines | nothing scripts_that_change_a_cluster_fit_100_columns
 
 links_libxml() { readelf -d "$objects/../$1" | grep "NEEDED.*libxml2"; }
 check the_report_filter_links_libxml2 links_libxml qdisk-redact
@@ -286,6 +295,8 @@ wrong_libraries | found impure_header_in_a_pure_directory_is_detected '^qdiskd/c
 wrong_libraries | found a_library_in_the_wrong_folder_is_found '^qdiskd/daemon/main.c includes <libaio.h>'
 echo 'cibadmin --query' >>qdiskd/tools/change/qdisk-change
 pacemaker_calls | found pacemakers_tool_in_another_directory_is_detected '^qdiskd/tools/change/qdisk-change'
+printf '\t%093d\n' 0 >>qdiskd/tools/change/qdisk-change
+wide_script_lines | found wide_line_is_detected '^qdiskd/tools/change/qdisk-change:'
 echo '#include <stdlib.h>
 int n = 5; void *f(void); void *f(void) { return malloc(n++); }' >impure.c
 ${CC:-cc} -c impure.c

@@ -231,6 +231,16 @@ failed_remove_does_not_restore_the_delays() {
 	cib_is_adapted
 }
 
+# A running sbd would miss the deletion of two_node.
+failed_remove_sets_two_node_to_0() {
+	reload_with '/two_node:/d'
+	echo 'quorum device late' > "$RIG_ST/manager.fails"
+	fails remove-disk --yes
+	output_has '^\+.*two_node: 1'
+	output_has 'the previous configuration is active again'
+	[ "$(node_exec 2 corosync-cmapctl -g quorum.two_node)" = 'quorum.two_node (u8) = 0' ]
+}
+
 remove_restores_the_delays() { cib_is_as_before; }
 
 two_node_is_refused() {	# REASON
@@ -396,6 +406,25 @@ add_freezes_only_with_pure_power_fencing_and_remove_undoes_it() {
 	rm "$RIG_ST/cib.xml"
 }
 
+# freeze_is_rated POLICY SEVERITY AGENT [PARAMETER]: with only this fence device, add-disk leaves
+# this policy, and check gives freeze this severity.
+freeze_is_rated() {
+	local directory=/var/lib/pacemaker/cib
+	primitive only "stonith:$3" "${@:4}" | cib_write no-quorum-policy=stop
+	succeeds add-disk --yes
+	[ "$(cib_find "//nvpair[@name='no-quorum-policy']/@value")" = "$1" ]
+	CIB_file=$RIG_ST/cib.xml crm_attribute --name no-quorum-policy --update freeze
+	node_exec 1 mv "$RIG_ST/cib.xml" $directory
+	node_exec 1 "$RIG_BUILD/qdisk-tool" check --json > "$RIG_ST/output" || : # other findings
+	node_exec 1 rm $directory/cib.xml
+	[ "$(jq -r '.findings[] | select(.name == "quorum-policy").severity' "$RIG_ST/output")" = "$2" ]
+}
+add_and_check_agree_about_freeze() {
+	freeze_is_rated freeze info fence_ipmilan
+	freeze_is_rated stop warning fence_ipmilan pcmk_host_list=n1
+	freeze_is_rated stop warning fence_kdump
+}
+
 add_follows_a_remove() { succeeds add-disk /dev/qlun --yes --overwrite && vote_is_counted; }
 
 set_is_distributed_by() {	# MANAGER TOKEN TIMEOUT [TOKEN_WITH_UNIT]
@@ -538,6 +567,7 @@ scenario add_removes_delays_and_changes_no_agent
 scenario add_keeps_delays_unless_quorum_decides_the_race
 scenario add_adapts_pacemaker_in_a_cluster_that_has_the_disk
 scenario failed_remove_does_not_restore_the_delays
+scenario failed_remove_sets_two_node_to_0
 scenario remove_with_pcs_rolls_back_or_removes_expected_votes
 scenario remove_restores_the_delays
 scenario add_enables_outage_mode_only_if_every_node_has_power_fencing
@@ -546,6 +576,7 @@ scenario add_follows_a_remove
 scenario repeated_add_raises_fence_delay
 scenario add_removes_no_delay_that_the_fence_delay_of_cluster_conf_does_not_cover
 scenario add_freezes_only_with_pure_power_fencing_and_remove_undoes_it
+scenario add_and_check_agree_about_freeze
 scenario set_is_distributed_by_crmsh_and_pcs
 scenario remove_with_pcs_takes_back_two_node_without_fencing
 scenario pair_without_two_node_does_not_get_it_from_remove
