@@ -9,6 +9,7 @@
 
 #include "../test.h"
 #include "io/config/clusterconf.h"
+#include "io/pacemaker/cib_change.h"
 
 #define NVPAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
 #define SET(pairs)	    "<instance_attributes id='s'>" pairs "</instance_attributes>"
@@ -137,6 +138,44 @@ static enum cib_policy policy_of(const char *options)
 {
 	parse_cib(options, "", "");
 	return cib.policy;
+}
+
+TEST(delay_by_node_is_split_into_its_durations)
+{
+	const char *delay = "n1:5 s n2:1.5min; n3:0;";
+	const uint32_t expected_ms[] = { 5000, 90000, 0 };
+	char duration[CIB_DURATION_LEN];
+
+	for (size_t i = 0; i < 3; i++) {
+		assert_true(cib_delay_next(&delay, duration));
+		is(cib_duration_ms(duration), expected_ms[i]);
+	}
+	assert_false(cib_delay_next(&delay, duration));
+}
+
+static bool visited;
+
+static void visit(const char *id)
+{
+	visited = strcmp(id, "f") == 0;
+}
+
+static bool is_deleted_with_n1(const char *device)
+{
+	visited = false;
+	parse_cib("", device, "");
+	cib_node_devices_visit(&cib, "n1", visit);
+	return visited;
+}
+
+TEST(device_is_deleted_with_a_node_only_if_it_serves_no_other)
+{
+	assert_true(is_deleted_with_n1(BMC(FOR_N1)));
+	assert_true(is_deleted_with_n1(BMC(NVPAIR("pcmk_host_map", "n1:1,2"))));
+	assert_false(is_deleted_with_n1(BMC("")));
+	assert_false(is_deleted_with_n1(BMC(NVPAIR("pcmk_host_list", "n10"))));
+	assert_false(is_deleted_with_n1(BMC(NVPAIR("pcmk_host_list", "n1 n2"))));
+	assert_false(is_deleted_with_n1(BMC(FOR_N1 NVPAIR("pcmk_host_map", "n1:1;n2:2"))));
 }
 
 TEST(policy_is_freeze_only_if_it_can_have_no_other_value)
