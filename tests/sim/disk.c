@@ -211,24 +211,20 @@ void sim_disk_write(struct sim_world *w, struct sim_node *n, uint32_t slot, cons
 /* Record what a heartbeat tells the peers from now on: the score, the advertised timings,
  * maintenance and the survivor lease. */
 static void record_advertised(const struct sim_world *w, struct sim_node *n,
-			      const struct sim_write *write)
+			      const struct sim_write *write, const struct qd_status_ext *ext)
 {
-	struct qd_block block;
-
-	if (qd_block_decode(write->bytes, SIM_SECTOR, n->id, &block) != QD_CORRUPT_NONE)
-		return;
-	if (!(block.ext.flags & QD_EXT_SCORE_LOW))
+	if (!(ext->flags & QD_EXT_SCORE_LOW))
 		n->sufficient_score_at = w->now;
-	n->withdraw_timeout_ms = (uint64_t)(block.ext.tko - 1) * block.ext.interval_ms;
-	n->vote_lifetime_ms = block.ext.vote_lifetime_ms;
-	if (n->maintenance_order != block.ext.maintenance_order) {
-		n->maintenance_order = block.ext.maintenance_order;
+	n->withdraw_timeout_ms = (uint64_t)(ext->tko - 1) * ext->interval_ms;
+	n->vote_lifetime_ms = ext->vote_lifetime_ms;
+	if (n->maintenance_order != ext->maintenance_order) {
+		n->maintenance_order = ext->maintenance_order;
 		n->maintenance_until =
-			w->now + sim_drifted(w, 1000000 * (uint64_t)block.ext.maintenance_s);
+			w->now + sim_drifted(w, 1000000 * (uint64_t)ext->maintenance_s);
 	}
 	if (n->d.params.lease_ms)
 		n->leased_until =
-			block.ext.flags & QD_EXT_SURVIVOR_LEASE
+			ext->flags & QD_EXT_SURVIVOR_LEASE
 				? write->start + 1000 * qd_with_drift_ms(&n->d.params.timings,
 									 n->d.params.lease_ms)
 				: w->now;
@@ -239,6 +235,9 @@ static void completed_own(struct sim_world *w, struct sim_node *n, const struct 
 	struct sim_storage *storage = &w->storage;
 	uint64_t gap = w->now - storage->completed[write->slot],
 		 least = 1000 * qd_withdraw_timeout_ms(&n->d.params.timings);
+	struct qd_block block;
+	const bool valid =
+		qd_block_decode(write->bytes, SIM_SECTOR, write->slot, &block) == QD_CORRUPT_NONE;
 
 	if (least > 1000u * (uint64_t)n->d.params.eviction_timeout_ms)
 		least = 1000u * (uint64_t)n->d.params.eviction_timeout_ms;
@@ -250,11 +249,13 @@ static void completed_own(struct sim_world *w, struct sim_node *n, const struct 
 		if (write->start >
 		    n->completed_start) /* a failed write may land after a newer one */
 			n->completed_start = write->start;
-		record_advertised(w, n, write);
+		if (valid)
+			record_advertised(w, n, write, &block.ext);
 	}
 	if (storage->unreadable_since[write->slot])
 		return; /* no node can read it */
-	sim_times_advertised(w, write->slot, write->bytes);
+	if (valid)
+		storage->eviction_timeout_ms[write->slot] = block.ext.eviction_timeout_ms;
 	if (n->is_cman && storage->incarnation[write->slot] == write->incarnation &&
 	    storage->heartbeat_seq[write->slot] == write->heartbeat_seq)
 		return; /* CMAN's heartbeat is a time in seconds, which has not changed */
