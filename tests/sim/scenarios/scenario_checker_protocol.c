@@ -43,6 +43,8 @@ SCENARIO(checker_reports_cast_after_withdraw_timeout)
 SCENARIO(checker_reports_vote_that_expires_without_withdrawal)
 {
 	sim_stage(w, sim_stage_setup(3));
+	w->node[1].count.device_timeout_ms += 100; /* well beyond the checker's tolerance */
+	sim_stage_pass(w, 2000);
 	w->node[1].d.engine.ended = true;
 	sim_stage_pass(w, 30000);
 	reported(w, "withdraw_timeout", "forget");

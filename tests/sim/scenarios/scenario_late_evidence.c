@@ -232,7 +232,10 @@ SCENARIO(checker_accepts_score_reboot_before_the_score_of_the_master_is_written)
 	drop_score_of_follower(w);
 	sim_run(w, reboots_at - 2000);
 	w->node[0].score = 0;
-	sim_cs_thread_changed(w, &w->node[0]); /* any event makes the daemon read its score */
+
+	/* Any event makes the daemon read its score. A queued one would draw a random number, and
+	 * could thereby move the reboot. */
+	qd_engine_corosync_changed(&w->node[0].d.engine);
 	sim_stage_wait(w, 100);
 	EXPECT(!w->node[1].on, "node 2 does not reboot");
 }

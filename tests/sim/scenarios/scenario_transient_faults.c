@@ -218,13 +218,14 @@ SCENARIO(silence_that_corosync_tolerates_does_no_harm)
 	}
 }
 
-/* The two remaining nodes need the vote, so the silent one must not withdraw it. */
+/* The two remaining nodes need the vote, so the silent one must not withdraw it. It does so 6 s
+ * after the start of its last heartbeat, which may precede the silence by just over an interval. */
 SCENARIO(silence_of_5_s_keeps_quorum_with_one_of_three_nodes_down)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
 	for (uint32_t i = 0; i < 4; i++) {
-		for (uint64_t ms = 2800; ms <= 5800; ms += 500) {
+		for (uint64_t ms = 2750; ms <= 5750; ms += 500) {
 			s.seed++;
 			sim_stage(w, s);
 			sim_power_off(w, &w->node[2], "dies");
