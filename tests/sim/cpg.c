@@ -8,8 +8,7 @@
  * if too many are in flight. A message sent while the token is lost is delivered in the next
  * membership.
  *
- * The model omits the echo with which a daemon answers another one's join. A simulated daemon may
- * therefore learn of its peers later than a real one. */
+ * cs_thread.c models the echoes, including those that answer a daemon's start. */
 #include "sim.h"
 
 #define IN_FLIGHT_MAX (SIM_INFOS / 2) /* beyond this, the sender must try again */

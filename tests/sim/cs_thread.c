@@ -275,19 +275,38 @@ static void echo_send(struct sim_world *w, struct sim_node *n)
 	sim_push(w, w->now + 5000, SIM_EV_CALL, n->index, 0, n->daemon_gen);
 }
 
+/* A daemon joins the CPG group directly before it sends the first echo of a connection. The model
+ * delivers the two together. */
+static bool in_group(const struct sim_node *n)
+{
+	return n->running && n->cs_thread.echo_back != 0;
+}
+
+/* This mirrors peer_echo_received() and the joins in on_members() of qdiskd/io/corosync/cpg.c. */
+static void peer_echo_received(struct sim_world *w, struct sim_node *n, const struct sim_node *from,
+			       bool joins)
+{
+	struct qd_corosync *cs = &n->cs_thread.cs;
+
+	cs->daemons |= qd_bit(from->id);
+	cs->daemons_since_join |= qd_bit(from->id);
+	cs->left &= ~qd_bit(from->id);
+	cs->other_disk &= ~qd_bit(from->id);
+	cs->other_disk |= n->disk != from->disk ? qd_bit(from->id) : 0;
+	if (joins) {
+		n->cs_thread.echo.want = true;
+		sim_cs_thread_wake(w, n);
+	}
+}
+
 void sim_cs_thread_echo(struct sim_world *w, struct sim_node *n, uint32_t daemon_gen,
 			uint64_t number)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		struct qd_corosync *cs = &w->node[i].cs_thread.cs;
+		struct sim_node *peer = &w->node[i];
 
-		if (!(n->co.machines >> i & 1) || !cs->connected)
-			continue;
-		cs->daemons |= qd_bit(n->id);
-		cs->daemons_since_join |= qd_bit(n->id);
-		cs->left &= ~qd_bit(n->id);
-		cs->other_disk &= ~qd_bit(n->id);
-		cs->other_disk |= w->node[i].disk != n->disk ? qd_bit(n->id) : 0;
+		if (peer != n && n->co.machines >> i & 1 && in_group(peer))
+			peer_echo_received(w, peer, n, /* joins */ number == 1);
 	}
 	if (n->daemon_gen != daemon_gen || !n->running)
 		return;

@@ -548,3 +548,56 @@ SCENARIO(late_report_of_a_shutdown_does_not_end_the_next_incarnation)
 	sim_stage_pass(w, SECOND);
 	EXPECT(!sim_has_outage_grant(&w->node[0]), "node 1 considers its peer stopped");
 }
+
+/* A daemon that restarts within a membership has missed its peers' echoes, so they send new ones. */
+SCENARIO(restarted_daemon_learns_of_its_peers_from_their_echoes)
+{
+	struct sim_node *restarts = &w->node[2];
+	const struct qd_corosync *cs = &restarts->d.engine.state.cs;
+	struct qd_ring_id ring;
+
+	cluster_runs(w, 3);
+	ring = restarts->co.ring;
+	sim_daemon_stop(w, restarts);
+	AWAIT(!restarts->running, 1000);
+	sim_stage_pass(w, SECOND);
+	sim_daemon_pause(w, &w->node[1]);
+	sim_daemon_start(w, restarts);
+	sim_stage_pass(w, SECOND);
+	EXPECT(qd_has(cs->daemons, 1), "node 1 does not answer the new daemon");
+	EXPECT(!qd_has(cs->daemons, 2), "a paused daemon answers");
+	sim_daemon_resume(w, &w->node[1]);
+	sim_stage_pass(w, SECOND);
+	EXPECT(qd_has(cs->daemons, 2), "node 2 does not answer when it resumes");
+	EXPECT(qd_ring_id_equal(restarts->co.ring, ring), "the membership has changed");
+}
+
+/* A pair is split during a disk outage. Node 2 regains the disk first, but node 1 cannot know that,
+ * and fences it. Node 1 then regains the disk too, and evicts node 2 less than eviction_timeout
+ * after its last heartbeat. The checker must accept that, because the incarnation has ended. */
+SCENARIO(fenced_node_may_be_evicted_soon_after_its_last_heartbeat)
+{
+	struct sim_node *winner = &w->node[0], *victim = &w->node[1];
+	struct sim_setup s = setup_of(2);
+
+	s.fence_min_ms = s.fence_max_ms = 1000;
+	sim_stage(w, s);
+
+	/* Node 2 must be fenced before it bids, or node 1 would wait for that bid to expire. */
+	for (uint32_t i = 0; i < 2; i++)
+		w->node[i].d.engine.state.params.fence_delay_ms = 1000;
+	sim_stage_pass(w, 20 * SECOND);
+	sim_stage_networks(w, "ab");
+	disk_is_with(w, 0);
+	sim_stage_pass(w, 6 * SECOND);
+	disk_is_with(w, 2);
+	AWAIT(winner->fencing[victim->id].in_progress, 10000);
+
+	/* The device acts at once, and the disk returns before the agent reports its success. */
+	sim_fence_hit(w, victim->id);
+	disk_is_with(w, 1);
+	AWAIT(w->check.announced[victim->id].count, 10000);
+	EXPECT(w->now - w->storage.completed[victim->id] <
+		       sim_drifted(w, 1000 * sim_times_eviction(w, winner, victim->id)),
+	       "the eviction is not early");
+}
