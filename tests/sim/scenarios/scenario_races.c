@@ -178,3 +178,38 @@ SCENARIO(votes_of_killed_daemons_expire_before_takeover_without_watchdog)
 	sim_daemon_kill(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 200, quorate_3), "node 3 is never quorate");
 }
+
+/* The daemon stalls after it has decided to cast the vote, and before it calls corosync. The vote
+ * has not expired when it resumes, so only the clock can keep it from casting. */
+SCENARIO(cast_that_is_delayed_beyond_withdraw_timeout_is_not_polled)
+{
+	struct sim_node *n = &w->node[1];
+
+	sim_stage(w, sim_stage_setup(3));
+	n->count.device_timeout_ms *= 2;
+	sim_stage_pass(w, 2000);
+	AWAIT(n->cs_thread.vote_waits && n->cs_thread.vote.cast, 10);
+	sim_daemon_pause(w, n);
+	sim_stage_wait(w, sim_times_withdraw(n) + 100);
+	sim_daemon_resume(w, n);
+	sim_cs_thread_run(w, n); /* this thread resumes first */
+	EXPECT(!n->co.last_poll_cast, "the vote is not withdrawn");
+}
+
+/* Node 1 loses its daemon and freezes while it is quorate alone. Node 2 cannot fence it. */
+SCENARIO(frozen_node_is_reset_before_its_peer_takes_over)
+{
+	struct sim_setup s = sim_stage_setup(2);
+
+	s.fencing = false;
+	s.stall_reset = true;
+	sim_stage(w, s);
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_wait(w, 30000);
+	EXPECT(sim_all_quorate(w, 1), "node 1 is not quorate alone");
+	sim_daemon_kill(w, &w->node[0]);
+	sim_freeze(w, &w->node[0]);
+	sim_boot(w, &w->node[1]);
+	AWAIT(sim_all_quorate(w, 2), 10000);
+	EXPECT(!w->node[0].on, "node 1 is not reset");
+}
