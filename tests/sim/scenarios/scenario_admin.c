@@ -365,24 +365,30 @@ static bool only_the_third_stays(struct sim_world *w)
 }
 
 /* Node 3 is cut off, and the others remove the new quorum disk, after which their two votes are a
- * quorum. The checker verifies no-split-brain. */
-SCENARIO(node_left_on_the_old_disk_is_not_quorate_after_its_peers_migrate)
+ * quorum. Returns false if node 3 had already decided to migrate when it stalled. */
+static bool third_resumes_on_the_old_disk(struct sim_world *w)
 {
-	struct sim_setup s = sim_stage_setup(3);
-	struct sim_node *late = &w->node[2];
-
-	do {
-		EXPECT(++s.seed < 100, "node 3 is never the only one that stays");
-		sim_stage(w, s);
-	} while (!only_the_third_stays(w));
 	sim_stage_networks(w, "112");
 	sim_stage_pass(w, 40000);
 	for (uint32_t i = 0; i < 2; i++) {
 		sim_vote_counts(w, &w->node[i], 3, 0);
 		sim_daemon_stop(w, &w->node[i]);
 	}
-	sim_daemon_resume(w, late);
+	sim_daemon_resume(w, &w->node[2]);
 	sim_stage_pass(w, 200000);
+	return w->node[2].disk == 0;
+}
+
+/* The checker verifies no-split-brain. */
+SCENARIO(node_left_on_the_old_disk_is_not_quorate_after_its_peers_migrate)
+{
+	struct sim_setup s = sim_stage_setup(3);
+	const struct sim_node *late = &w->node[2];
+
+	do {
+		EXPECT(++s.seed < 100, "node 3 is never the only one that stays");
+		sim_stage(w, s);
+	} while (!only_the_third_stays(w) || !third_resumes_on_the_old_disk(w));
 	EXPECT(w->node[0].co.reported_quorate && late->running && !late->co.reported_quorate,
 	       "it is quorate by the old disk");
 }
