@@ -66,10 +66,13 @@ SCENARIO(survivors_keep_quorum_with_any_consensus_timeout)
 /* The fencing fails, so only the eviction stops the old master when it resumes. */
 SCENARIO(master_that_returns_after_its_early_replacement_resets_itself)
 {
-	for (uint64_t pause_ms = 3500; pause_ms <= 6500; pause_ms += 250) {
+	for (uint64_t late_ms = 0; late_ms <= 3000; late_ms += 250) {
 		sim_stage(w, setup_with(2, FAILING_DEVICE));
 		sim_freeze(w, &w->node[0]);
-		sim_stage_wait(w, pause_ms);
+		sim_stage_wait(w, TOKEN_MS);
+		for (uint32_t ms = 0; ms < 500 && !is_quorate_alone(&w->node[1]); ms++)
+			sim_stage_wait(w, 1);
+		sim_stage_wait(w, late_ms);
 		EXPECT(is_quorate_alone(&w->node[1]), "node 2 has not taken over");
 		sim_thaw(w, &w->node[0]);
 		sim_stage_wait(w, 20000);
