@@ -51,7 +51,8 @@ static const char options[] =
 	"(clone|promoted|master)(-node)?-(max|min) promotable interleave ordered notify "
 	"globally-unique remote-(node|addr|port) timeout on-fail record-pending "
 	"container-attribute-target "
-	"qdisk-saved-(pcmk_delay_(base|max)|delay|priority-fencing-delay|two-node)";
+	"qdisk-saved-(pcmk_delay_(base|max)|delay|priority-fencing-delay|two-node) "
+	"qdisk-saved-no-quorum-policy";
 
 static const char keys[] =
 	"totem[.](version|config_version|cluster_name|transport|ip_version|secauth) "

@@ -30,6 +30,7 @@ cat > /var/lib/pacemaker/cib/cib.xml <<'EOF'
 <nvpair name="ipaddr" value="admin:ZZ_inline@bmc"/></instance_attributes>
 <meta_attributes><nvpair name="auth_token" value="ZZ_option"/><nvpair name="pin" value="ZZ_meta"/>
 <nvpair name="target-role" value="Stopped"/><nvpair name="container-attribute-target" value="host"/>
+<nvpair name="qdisk-saved-no-quorum-policy" value="stop"/>
 <nvpair name="qdisk-saved-pcmk_delay_max" value="30s"/></meta_attributes>
 <bundle id="db"><podman image="mariadb" options="--env PW=ZZ_bundle" run-command="/start ZZ_command" network="host"/>
 <network host-interface="eth0"/><storage-mapping source-dir="/etc/corosync" target-dir="/etc/corosync"/></bundle>
@@ -44,7 +45,7 @@ printf "$at qdiskd[7]: logged %s\n" ZZ_totem ZZ_argument ZZ_variable ZZ% 'ZZ"&>\
 printf "$at %s\n" "qdiskd[7]: agent fence_apc_snmp output: snmpwalk -A 'ZZ_quoted'" \
 	'qdiskd[7]: event hooks: curl: ZZ_hook' 'fence_apc_snmp[8]: Executing: snmpwalk -A ZZ_syslog' \
 	'pacemaker-fenced[9]: warning: fence_apc_snmp[8] stderr: [ -A ZZ_pacemaker ]' \
-	'corosync[4]:   [QUORUM] Members[2]: 1 2'
+	'corosync[4]:   [QUORUM] Members[2]: 1 2' 'qdiskd[7]: stopping'
 echo '                    ZZ_second_line of qdiskd[7]: an entry'
 EOF
 chmod +x "$tmp/bin/journalctl"
@@ -65,11 +66,12 @@ common_words_remain() {
 }
 existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
 
-plan 29
+plan 30
 check secrets_are_removed report_is_clean first
 check other_facts_remain facts_remain
 check common_words_do_not_cut_messages common_words_remain
 check saved_fence_delay_remains grep '"30s"' "$out/cib.xml"
+check saved_policy_does_not_cut_messages grep stopping "$out/journal"
 check archive_is_private test "$(stat -c %a "$tmp/first")" = 600
 check dead_daemon_is_listed grep '^status:' "$out/MISSING"
 check existing_file_is_refused existing_file_is_refused
