@@ -195,31 +195,44 @@ static bool is_backup(const struct cib *cib, const struct clusterconf_element *d
 	return false;
 }
 
-static bool has_random_delay(const struct clusterconf_element *device)
-{
-	return cib_duration_ms(parameter(device, "pcmk_delay_max")) > 0;
-}
-
 static void range_add(struct delay_range *range, uint32_t delay_ms)
 {
 	range->min_ms = MIN(range->min_ms, delay_ms);
 	range->max_ms = MAX(range->max_ms, delay_ms);
 }
 
-static void fixed_delays_add(struct delay_range *range, const struct clusterconf_element *device)
+static struct delay_range base_delays(const struct clusterconf_element *device)
 {
-	const uint32_t agent_ms = cib_duration_ms(parameter(device, "delay"));
 	const char *base = parameter(device, "pcmk_delay_base");
 	const bool is_by_node = strchr(base, ':') != NULL;
+	struct delay_range range = { .min_ms = UINT32_MAX, .max_ms = 0 };
 	char duration[CIB_DURATION_LEN];
 	unsigned count = 0;
 
 	for (; cib_delay_next(&base, duration); count++)
-		range_add(range, agent_ms + cib_duration_ms(duration));
+		range_add(&range, cib_duration_ms(duration));
 
 	/* Pacemaker adds no delay for a node that the list omits. */
 	if (count == 0 || (is_by_node && count == 1))
-		range_add(range, agent_ms);
+		range_add(&range, 0);
+	return range;
+}
+
+/* pcmk_delay_max includes pcmk_delay_base, so only the difference is random. */
+static bool has_random_delay(const struct clusterconf_element *device)
+{
+	return cib_duration_ms(parameter(device, "pcmk_delay_max")) > base_delays(device).min_ms;
+}
+
+/* The device has no random delay, so any pcmk_delay_max cuts all of its base delays short. */
+static void fixed_delays_add(struct delay_range *range, const struct clusterconf_element *device)
+{
+	const uint32_t agent_ms = cib_duration_ms(parameter(device, "delay"));
+	const uint32_t limit_ms = cib_duration_ms(parameter(device, "pcmk_delay_max"));
+	const struct delay_range base = base_delays(device);
+
+	range_add(range, agent_ms + (limit_ms ? limit_ms : base.min_ms));
+	range_add(range, agent_ms + (limit_ms ? limit_ms : base.max_ms));
 }
 
 /* priority-fencing-delay has no effect unless a resource has a priority. */

@@ -178,6 +178,24 @@ TEST(device_is_deleted_with_a_node_only_if_it_serves_no_other)
 	assert_false(is_deleted_with_n1(BMC(FOR_N1 NVPAIR("pcmk_host_map", "n1:1;n2:2"))));
 }
 
+#define DELAY_BASE(value) NVPAIR("pcmk_delay_base", value)
+#define DELAY_MAX(value)  NVPAIR("pcmk_delay_max", value)
+
+static bool race_has_delay(const char *resources, const char *levels)
+{
+	parse_cib("", resources, levels);
+	assert_true(cib_can_race(&cib));
+	return cib_race_has_delay(&cib);
+}
+
+TEST(delay_is_random_only_if_its_maximum_exceeds_its_base)
+{
+	assert_true(race_has_delay(BMC(DELAY_BASE("5") DELAY_MAX("15")), ""));
+	assert_true(race_has_delay(BMC(DELAY_BASE("n1:20") DELAY_MAX("15")), ""));
+	assert_false(race_has_delay(BMC(DELAY_BASE("15") DELAY_MAX("15")), ""));
+	assert_false(race_has_delay(BMC(DELAY_BASE("n1:20;n2:30") DELAY_MAX("15")), ""));
+}
+
 TEST(policy_is_freeze_only_if_it_can_have_no_other_value)
 {
 	is(policy_of(""), CIB_POLICY_STOP);
