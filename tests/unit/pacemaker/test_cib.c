@@ -196,6 +196,19 @@ TEST(delay_is_random_only_if_its_maximum_exceeds_its_base)
 	assert_false(race_has_delay(BMC(DELAY_BASE("n1:20;n2:30") DELAY_MAX("15")), ""));
 }
 
+#define BACKUP(pairs) \
+	"<primitive id='b' class='stonith' type='fence_apc'>" SET(pairs) "</primitive>"
+#define TWO_LEVELS \
+	LEVELS(LEVEL("target='n1'") "<fencing-level id='k' index='2' devices='b' target='n1'/>")
+
+TEST(device_with_a_template_takes_part_in_the_race)
+{
+	assert_true(race_has_delay(TEMPLATE(DELAY_MAX("9")) FROM_TEMPLATE(""), ""));
+	assert_false(race_has_delay(TEMPLATE(DELAY_MAX("9")) FROM_TEMPLATE(DELAY_MAX("0")), ""));
+	assert_false(
+		race_has_delay(TEMPLATE("") FROM_TEMPLATE("") BACKUP(DELAY_MAX("9")), TWO_LEVELS));
+}
+
 TEST(policy_is_freeze_only_if_it_can_have_no_other_value)
 {
 	is(policy_of(""), CIB_POLICY_STOP);
