@@ -66,7 +66,7 @@ common_words_remain() {
 }
 existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
 
-plan 30
+plan 31
 check secrets_are_removed report_is_clean first
 check other_facts_remain facts_remain
 check common_words_do_not_cut_messages common_words_remain
@@ -118,6 +118,7 @@ check cdata_is_hidden is_hidden ZZ_data '<a><?note ZZ?><![CDATA[ZZ_data]]></a>'
 check text_is_hidden is_hidden ZZ_text '<a>\n\tZZ_text\n\tg\n\t\t\t</a>'
 check disabled_element_is_hidden is_hidden ZZ '<a><!-- logged <b id="ZZ" passwd="ZZ"/> --></a>'
 check foreign_attribute_is_hidden is_hidden ZZ_name '<a xmlns:x="urn:ZZ" x:name="ZZ_name"/>'
+check earliest_secret_cuts_a_message is_hidden 'ZZ_2 ZZ_1' '<a x="ZZ_1" y="ZZ_2"/>'
 check allowed_value_stays_escaped is_unchanged '<a id="" name="&lt;&quot;&amp;&#10;"/>'
 check unwritable_secrets_are_an_error fails xml /dev/full
 check missing_secrets_are_an_error fails text "$tmp/none"

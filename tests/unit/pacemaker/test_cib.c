@@ -209,6 +209,47 @@ TEST(device_with_a_template_takes_part_in_the_race)
 		race_has_delay(TEMPLATE("") FROM_TEMPLATE("") BACKUP(DELAY_MAX("9")), TWO_LEVELS));
 }
 
+TEST(fixed_delays_decide_a_race_only_if_they_differ)
+{
+	assert_true(race_has_delay(BMC(DELAY_BASE("n1:5")), ""));
+	assert_true(race_has_delay(BMC(NVPAIR("delay", "5")) BACKUP(""), ""));
+	assert_false(race_has_delay(BMC(NVPAIR("delay", "5")) BACKUP(DELAY_BASE("5s")), ""));
+}
+
+TEST(agent_that_cannot_stop_a_quorate_peer_does_not_race)
+{
+	static const char *const devices[] = {
+		PRIMITIVE("fence_qdisk", ""),
+		PRIMITIVE("fence_kdump", ""),
+		PRIMITIVE("fence_watchdog", ""),
+		PRIMITIVE("fence_heuristics_ping", ""),
+	};
+
+	for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++) {
+		parse_cib("", devices[i], "");
+		assert_false(cib_can_race(&cib));
+	}
+}
+
+TEST(device_with_a_rule_or_several_sets_is_not_edited)
+{
+	parse_cib("", BMC(FOR_N1), "");
+	assert_true(cib_undelayed_devices_visit(&cib, visit));
+	parse_cib("", BMC("<rule id='r'/>" FOR_N1), "");
+	assert_false(cib_undelayed_devices_visit(&cib, visit));
+	parse_cib("", PRIMITIVE("fence_apc", SET(FOR_N1) SET("")), "");
+	assert_false(cib_undelayed_devices_visit(&cib, visit));
+	assert_false(is_deleted_with_n1(PRIMITIVE("fence_apc", SET(FOR_N1) SET(""))));
+}
+
+TEST(policy_with_a_rule_is_not_replaced)
+{
+	parse_cib(NVPAIR("no-quorum-policy", "stop"), "", "");
+	assert_string_equal(cib_replaceable_policy(&cib), "stop");
+	parse_cib("<rule id='r'/>" NVPAIR("no-quorum-policy", "stop"), "", "");
+	assert_null(cib_replaceable_policy(&cib));
+}
+
 TEST(policy_is_freeze_only_if_it_can_have_no_other_value)
 {
 	is(policy_of(""), CIB_POLICY_STOP);
