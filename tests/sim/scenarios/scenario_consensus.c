@@ -66,7 +66,7 @@ SCENARIO(survivors_keep_quorum_with_any_consensus_timeout)
 /* The fencing fails, so only the eviction stops the old master when it resumes. */
 SCENARIO(master_that_returns_after_its_early_replacement_resets_itself)
 {
-	for (uint64_t late_ms = 0; late_ms <= 3000; late_ms += 250) {
+	for (uint64_t late_ms = 0; late_ms <= 3250; late_ms += 250) {
 		sim_stage(w, setup_with(2, FAILING_DEVICE));
 		sim_freeze(w, &w->node[0]);
 		sim_stage_wait(w, TOKEN_MS);
