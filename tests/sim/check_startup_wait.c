@@ -5,6 +5,12 @@
  * memberships, the blocks that the disk has delivered to each machine, and the confirmations. */
 #include "sim.h"
 
+/* Keep the incarnation, so that the next read does not mistake it for a new one. */
+static void absence_restart(struct sim_absence *a, uint64_t since)
+{
+	*a = (struct sim_absence){ .since = since, .incarnation = a->incarnation };
+}
+
 void sim_startup_begins(const struct sim_world *w, struct sim_node *n)
 {
 	if (n->was_quorate)
@@ -12,7 +18,7 @@ void sim_startup_begins(const struct sim_world *w, struct sim_node *n)
 	n->was_quorate = n->data_accepted = false;
 	n->joined = 0;
 	for (uint32_t id = 0; id < SIM_SLOTS; id++)
-		n->absence[id] = (struct sim_absence){ .since = w->now };
+		absence_restart(&n->absence[id], w->now);
 }
 
 /* The membership of `n` may still contain an earlier corosync process of a member. */
@@ -41,13 +47,13 @@ static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
 
 void sim_absences_track(struct sim_node *n)
 {
-	for_each_node (id, n->was_quorate ? 0 : n->d.params.nodes) {
+	for_each_node (id, n->d.params.nodes) {
 		const struct qd_slot *slot = &n->d.engine.slots[id - 1];
 
-		if (qd_has(n->co.members & n->cs_thread.cs.members, id))
-			n->absence[id] = (struct sim_absence){ .since = n->read_start };
-		else if (n->d.engine.read_io == QD_IO_OK && slot->result == QD_SLOT_OK)
+		if (n->d.engine.read_io == QD_IO_OK && slot->result == QD_SLOT_OK)
 			slot_was_read(n, slot, &n->absence[id]);
+		if (qd_has(n->co.members & n->cs_thread.cs.members, id))
+			absence_restart(&n->absence[id], n->read_start);
 	}
 }
 

@@ -146,6 +146,26 @@ SCENARIO(only_the_administrator_ends_the_wait_if_startup_fencing_is_ruled_out)
 	}
 }
 
+/* The slot then shows the incarnation that the daemon has known since before the restart. */
+SCENARIO(confirmation_still_counts_when_the_slot_becomes_readable_again)
+{
+	struct sim_node *n = &w->node[0];
+	struct sim_setup s = setup_of(2);
+
+	s.outage_mode = false; /* the vote must wait for the slot */
+	sim_stage(w, s);
+	stop(w, &w->node[1]);
+	sim_corosync_stop(w, n, /* clean */ false);
+	sim_disk_blind(w, n, 2);
+	sim_stage_wait(w, 2000);
+	sim_corosync_start(w, n);
+	node_1_waits(w, 10000);
+	EXPECT(sim_confirm(w, n, 2), "the confirmation is refused");
+	sim_stage_wait(w, 100);
+	sim_disk_unblind(w, n);
+	start_with_fencings(w, 1, 0);
+}
+
 SCENARIO(delay_of_0_turns_both_waits_off)
 {
 	struct sim_setup s = setup_of(2);
