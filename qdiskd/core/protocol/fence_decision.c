@@ -169,6 +169,8 @@ static enum qd_fence_reason reason_on_disk(const struct qd_state *s, uint32_t id
 
 	if (s->self.heartbeat_lapsed || s->turn.over || qd_fencing_suspended(s, now_ms))
 		return QD_FENCE_REASON_NONE;
+	if (own_fencing_may_be_pending(s, now_ms))
+		return QD_FENCE_REASON_NONE;
 	if (unreadable_slot_blocks_vote(s, id, now_ms))
 		return QD_FENCE_REASON_UNREADABLE;
 	if (outage_delays_fencing(s, now_ms))

@@ -432,6 +432,12 @@ bool race_holds_back(const struct qd_state *s, uint64_t now_ms);
  */
 bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms);
 
+/**
+ * Return true if this node was evicted so recently that a fence device may still cut its power. It
+ * must not fence meanwhile, or it could take its evictor with it. See qdisk-protocol(7), "Fencing".
+ */
+bool own_fencing_may_be_pending(const struct qd_state *s, uint64_t now_ms);
+
 /** Return QD_EXT_OUTAGE_MODE if this node's next block is to announce outage mode, and otherwise 0. */
 uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in);
 

@@ -127,6 +127,8 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 	if (s->own.unreadable && !s->vote.stale_read_logged)
 		logmsg_add(out, QD_LOGMSG_SLOT_GOOD, s->params.node_id, 0, 0);
 	s->own.unreadable = false;
+	if (slot->eviction.victim && !slot->eviction.reported_fenced)
+		s->own.eviction_read_ms = in->now_ms;
 	if (eviction_applies(s, slot))
 		return eviction_obey(s, slot, out);
 	if (b->state == QD_STATE_EVICTED) {

@@ -124,6 +124,14 @@ bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
 	return race_holds_back(s, now_ms);
 }
 
+/* The evictor may send its request until it has read the new incarnation, one interval later. */
+bool own_fencing_may_be_pending(const struct qd_state *s, uint64_t now_ms)
+{
+	const uint64_t wait_ms = (uint64_t)s->params.timings.interval_ms + s->params.fence_delay_ms;
+
+	return s->own.eviction_read_ms && now_ms < s->own.eviction_read_ms + wait_ms;
+}
+
 /* Return true if this node has not watched all of its peer's silence. Only successful reads count toward a
  * verdict, so even an outage that is too short to cost the vote delays it. */
 static bool verdict_is_delayed(const struct qd_state *s)
@@ -153,5 +161,8 @@ void race_order_update(struct qd_state *s, uint64_t now_ms)
 	else if (!s->outage.alone_since_ms)
 		s->outage.alone_since_ms = now_ms;
 	if (s->self.heartbeat_lapsed || verdict_is_delayed(s) || qd_fencing_suspended(s, now_ms))
+		s->outage.hindered_ms = now_ms;
+	if (own_fencing_may_be_pending(s, now_ms) && qd_count(peers(s)) == 1 &&
+	    peer_of(s, qd_lowest(peers(s)))->dead)
 		s->outage.hindered_ms = now_ms;
 }

@@ -177,3 +177,37 @@ SCENARIO(evicted_node_resets_itself_with_cluster_conf_although_the_master_has_no
 	sim_stage_wait(w, 2000);
 	EXPECT(w->node[1].self_fenced, "the node keeps running");
 }
+
+/* With a short tko, node 2 can return and find node 1 dead before node 1's fence device has acted. */
+static void evictor_stalls_after_the_return(struct sim_world *w, bool device_works)
+{
+	struct sim_node *evictor = &w->node[0], *victim = &w->node[1];
+	struct sim_setup s = sim_stage_setup(2);
+
+	s.without_cluster_conf = UINT32_MAX;
+	s.fence_min_ms = s.fence_max_ms = 4900;
+	s.fence_ok_per_mille = device_works ? 1000 : 0;
+	s.devices_act_last = true;
+	stage(w, s);
+	sim_daemon_kill(w, victim);
+	AWAIT(evictor->fencing[victim->id].in_progress, 20000);
+	sim_stage_wait(w, 100);
+	sim_daemon_start(w, victim);
+	AWAIT(qd_has(victim->d.engine.state.up, evictor->id), 4000);
+	sim_daemon_pause(w, evictor);
+}
+
+SCENARIO(node_that_returns_during_its_fencing_does_not_fence_its_evictor)
+{
+	evictor_stalls_after_the_return(w, /* device_works */ true);
+	AWAIT(!w->node[1].on, 6000);
+	sim_daemon_resume(w, &w->node[0]);
+	sim_stage_wait(w, 10000);
+	EXPECT(w->node[0].on, "both nodes have lost their power");
+}
+
+SCENARIO(node_that_outlives_its_fencing_fences_its_dead_evictor)
+{
+	evictor_stalls_after_the_return(w, /* device_works */ false);
+	AWAIT(w->node[1].fencing[1].in_progress, 6000);
+}
