@@ -149,6 +149,10 @@ explanation_check() {
 	request_without_qdiskd*) interrupted=$(another_node "$2") && truth_expect stop "$interrupted" "$TRUTH_SINCE_MS" ;;
 	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
 	esac
+	# A daemon that starts during a fencing repeats it; see KNOWN LIMITATIONS in qdisk-safety(7).
+	if [[ $1 == request_without_qdiskd* && $(node_deaths "$2" 0 | wc -l) -gt 1 ]]; then
+		truth_expect 'fence-decision?' "$2" "$TRUTH_SINCE_MS"
+	fi
 	for n in $(all_nodes); do
 		if has_died "$n" || grep -q " n$n freeze" "$RIG_ST/events"; then continue; fi
 		asked=$n
