@@ -373,6 +373,19 @@ TEST(node_that_regains_the_disk_takes_over_only_in_its_round)
 	is(m.fences, 1);
 }
 
+/* The wait for its own fencing ends in round 1, which belongs to the peer. */
+TEST(recently_evicted_node_fences_only_in_its_round)
+{
+	runs_as(2, 2);
+	nodes_die(qd_bit(1));
+	m.s.own.eviction_read_ms = m.in.now_ms + TOKEN / 2;
+	reset_record();
+	cycles(2 * ROUND / INTERVAL - 1);
+	is(m.fences, 0);
+	cycles(4);
+	is(m.fences, 1);
+}
+
 CASE(silent_device_is_probed_periodically, race, ticks_without_disk(3 * PROBE_PERIOD / INTERVAL),
      is(probes(), 3), is(m.fences, 0))
 CASE(late_answer_gives_corosync_the_time_to_merge, race, ticks_without_disk(TOKEN / INTERVAL),
