@@ -93,9 +93,9 @@ static bool fact_holds(const struct cib *cib, const char *fact)
 		return cib->policy == CIB_POLICY_IGNORE;
 	if (strcmp(fact, "racing-device") == 0)
 		return cib_can_race(cib);
-	if (strcmp(fact, "race-delay") == 0)
-		return cib_race_has_delay(cib);
-	helper_fail("there is no fact '%s'", fact);
+	if (strcmp(fact, "race-delay") != 0)
+		helper_fail("there is no fact '%s'", fact);
+	return cib_race_has_delay(cib);
 }
 
 int helper_cib_has(char **args)
