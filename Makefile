@@ -235,7 +235,7 @@ define bench_main
 endef
 define bench_quick
 	$(Q)$(as_root) rm -rf $B/bench-quick
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_CELLS=$(CURDIR)/$B/bench-quick BENCH_PARALLEL=1 BENCH_SECONDS=600 \
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_CELLS=$(CURDIR)/$B/bench-quick BENCH_PARALLEL=1 \
 		BENCH_PEERS="qdisk qdisk_short_token two_node two_node_delay qnetd sbd" \
 		tests/bench/bench.sh 5 fast power cable pause
 	$(Q)tests/bench/report.sh $B/bench-quick tests/bench
@@ -406,7 +406,7 @@ help:
 	@echo '                  DEMO=failover shows the downtime of a web server under Pacemaker instead'
 	@echo '  playground      open a shell with a live pair, whose power, cables, disk paths and router you can cut'
 	@echo '  bench           compare failover times and cost with two_node, qnetd, sbd and fencing alone; two hours'
-	@echo '                  BENCH=quick compares only failovers, in twelve minutes; BENCH=cycle measures the cost of a cycle'
+	@echo '                  BENCH=quick compares only failovers, in fifteen minutes; BENCH=cycle measures the cost of a cycle'
 	@echo
 	@echo 'Test (see tests/README):'
 	@echo '  check           install missing packages and run the main tests; five minutes; V=1 lists every test'

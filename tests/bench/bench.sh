@@ -22,7 +22,6 @@
 # Environment: BENCH_CELLS     the directory for the results (default build/bench)
 #              BENCH_PEERS     the peers to measure (default: those in $PEERS)
 #              BENCH_PARALLEL  if set, measure all peers at once, each in a rig of its own
-#              BENCH_SECONDS   start no measurement after this many seconds (default: no limit)
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../integration/cluster/cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
@@ -183,7 +182,7 @@ calls() {
 
 # is_due CELL PEER ROUND: succeed if this measurement is still to be made.
 is_due() {
-	[ ! -e "$BENCH_CELLS/$1.$2.$3" ] && [ $SECONDS -lt "${BENCH_SECONDS:-$RIG_LIMIT}" ] || return 1
+	[ ! -e "$BENCH_CELLS/$1.$2.$3" ] || return 1
 	case $1 in
 	pause) [ "$3" -le 2 ] ;;
 	cost) [ "$3" = 1 ] && [[ $2 =~ ^(qdisk|qnetd|sbd)$ ]] ;; # the other peers add no process
