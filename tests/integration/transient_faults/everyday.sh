@@ -189,12 +189,14 @@ lun_trouble() {
 	done
 }
 
+# A pause must exceed the token timeout. It must also leave two seconds of token + consensus, in which
+# corosync's links come back, or corosync drops the node with or without a quorum disk.
 two_nodes() {
 	cluster_is 2 votes=1 votes_unset=1
 	paths_hang "" "master, vote" master follower
-	row "master stands still for 5 s" nothing master node_is_paused master 5
-	row_long "follower stands still for 5 s" nothing follower node_is_paused follower 5
-	row_long "both stand still for 5 s, in turn" nothing - all_stand_still 5
+	row "master stands still for 4 s" nothing master node_is_paused master 4
+	row_long "follower stands still for 4 s" nothing follower node_is_paused follower 4
+	row_long "both stand still for 4 s, in turn" nothing - all_stand_still 4
 	lun_trouble ""
 	row_long "daemon of the master is killed, away for 5 s" "master, vote" master daemon_away master kill 5
 	row_long "daemon of the follower is killed, away for 5 s" "its vote" follower daemon_away follower kill 5
@@ -237,7 +239,7 @@ pacemaker() {
 three_nodes() {
 	cluster_is 3 votes=2 votes_unset=1
 	paths_hang ", of three" "master, vote" master follower
-	row "follower stands still for 5 s, of three" nothing follower node_is_paused follower 5
+	row "follower stands still for 4 s, of three" nothing follower node_is_paused follower 4
 	lun_trouble ", of three"
 }
 
@@ -250,7 +252,7 @@ some_shut_down() {
 	cluster_is 3 votes=2 votes_unset=1
 	DOWN=3
 	paths_hang ", one of three down" "master, vote" master follower
-	row_long "master stands still for 5 s, one of three down" nothing master node_is_paused master 5
+	row_long "master stands still for 4 s, one of three down" nothing master node_is_paused master 4
 }
 
 gateway
