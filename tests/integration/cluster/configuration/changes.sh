@@ -159,7 +159,8 @@ replacement_is_reverted_if_a_node_lacks_the_new_disk() {
 disk_is_replaced() {
 	tool 1 0 replace-disk /dev/qdata --yes
 	status_is 2 .label rig-2	# at once: the command has waited for it
-	casts 2 "$(master_of 2)"
+	node_exec 2 corosync-quorumtool -s | grep -E '^Total votes: +5'
+	await 90 agree 1 2 3	# a majority casts the vote before it has elected a master
 	tool 2 0 replace-disk /dev/qdata --yes
 	output_has '^Nothing to do'
 }
