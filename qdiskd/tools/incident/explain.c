@@ -578,8 +578,8 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 			advise_on_disk(i, c, text);
 		else
 			ADD(text,
-			    " Find out why %s did not join; if it was booting, raise "
-			    "startup_fence_delay.",
+			    " Find out why %s was absent; if the cluster was starting, see "
+			    "startup_fence_delay in qdisk(5).",
 			    names);
 		break;
 	case CAUSE_HEURISTIC:
