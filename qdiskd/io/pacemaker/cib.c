@@ -424,12 +424,15 @@ static void device_read(const struct clusterconf_element *top, const struct prim
 	}
 }
 
-static const struct clusterconf_element *template_named(const struct clusterconf_element *resources,
-							const char *id)
+const struct clusterconf_element *cib_template_of(const struct clusterconf_element *primitive)
 {
-	for_each_child (template, resources, "template") {
-		if (id && clusterconf_is(template, "id", id))
-			return template;
+	const char *id = clusterconf_get(primitive, "template");
+
+	for (const struct clusterconf_element *e = primitive->parent; id && e; e = e->parent) {
+		for_each_child (template, e, "template") {
+			if (clusterconf_is(template, "id", id))
+				return template;
+		}
 	}
 	return NULL;
 }
@@ -439,9 +442,7 @@ static bool devices_read(const struct clusterconf_element *top, struct cib *cib)
 	const struct clusterconf_element *resources = clusterconf_child(top, "resources");
 
 	for_each_below (e, resources, "primitive") {
-		const struct primitive p = { .own = e,
-					     .template = template_named(
-						     resources, clusterconf_get(e, "template")) };
+		const struct primitive p = { .own = e, .template = cib_template_of(e) };
 
 		if (!clusterconf_is(p.template ? p.template : e, "class", "stonith"))
 			continue;

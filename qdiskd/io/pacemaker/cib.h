@@ -134,6 +134,9 @@ uint32_t cib_duration_ms(const char *text);
 /** Return true if the parameters in `e` have rules, or refer to ones that are defined elsewhere. */
 bool cib_needs_evaluation(const struct clusterconf_element *e);
 
+/** Return the template that a primitive names, or NULL. It belongs to the same document. */
+const struct clusterconf_element *cib_template_of(const struct clusterconf_element *primitive);
+
 /**
  * Find Pacemaker's entry for a corosync node. If corosync.conf has no name for a node, Pacemaker
  * uses the node's host name, so the ID takes precedence over the name.

@@ -45,23 +45,11 @@ static const char *value_in(const struct clusterconf_element *e, const char *kin
 	return "";
 }
 
-/* Return the template of a device, or NULL. */
-static const struct clusterconf_element *template_of(const struct clusterconf_element *device)
-{
-	for (const struct clusterconf_element *e = device->parent; e; e = e->parent) {
-		for_each_child (template, e, "template") {
-			if (clusterconf_is(device, "template", text_of(template, "id")))
-				return template;
-		}
-	}
-	return NULL;
-}
-
 static const char *parameter(const struct clusterconf_element *device, const char *name)
 {
 	const char *own = value_in(device, "instance_attributes", name);
 
-	return own[0] ? own : value_in(template_of(device), "instance_attributes", name);
+	return own[0] ? own : value_in(cib_template_of(device), "instance_attributes", name);
 }
 
 /* Return a cluster property: `unset` if it has no entry, and "" if it has several or a rule. */
