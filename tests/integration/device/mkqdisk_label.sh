@@ -104,6 +104,7 @@ lists_in_valgrind() {
 }
 
 valgrind_clean() {
+	partitions_none
 	loop 1M 512
 	run valgrind -q --error-exitcode=99 --leak-check=full "$MKQDISK" -y -c "$dev" -l san-1
 	want_rc 0 && want_stderr_empty || return 1
