@@ -243,6 +243,20 @@ failed_remove_sets_two_node_to_0() {
 
 remove_restores_the_delays() { cib_is_as_before; }
 
+stored_cib_stops_removal() {	# CONTENTS REASON
+	local stored=/var/lib/pacemaker/cib/cib.xml
+	node_exec 1 sh -c "mkdir -p ${stored%/*}; cat > $stored" <<< "$1"
+	fails remove-disk --show
+	node_exec 1 rm $stored
+	output_has "$2; nothing was changed"
+}
+remove_refuses_while_a_stopped_pacemaker_may_depend_on_the_disk() {
+	stored_cib_stops_removal '<cib><configuration>' 'cannot be read'
+	stored_cib_stops_removal "<cib><configuration><resources>
+		$(primitive disk stonith:fence_qdisk)
+		</resources></configuration></cib>" 'depends on the quorum disk'
+}
+
 two_node_is_refused() {	# REASON
 	succeeds remove-disk --show
 	refute grep '^+.*two_node' "$RIG_ST/output"
@@ -559,6 +573,7 @@ scenario ctrl_c_shows_no_traceback_of_pcs
 scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
 scenario status_reports_device_that_corosync_has_disabled
 scenario status_reports_two_node_beside_the_device
+scenario remove_refuses_while_a_stopped_pacemaker_may_depend_on_the_disk
 scenario remove_refuses_two_node_unless_fencing_decides_the_race
 scenario remove_advises_two_node_only_with_a_fence_delay
 scenario remove_with_crmsh_rolls_back_or_removes_expected_votes
