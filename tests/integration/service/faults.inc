@@ -313,6 +313,8 @@ fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 agents_slow_down() {
 	local n
 	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
+	# On a busy machine, Pacemaker would start the service only after the slow device.
+	node_exec 1 crm_attribute --name load-threshold --update 10000%
 }
 prepare_port_with_slow_agent() { agents_slow_down; }
 fault_port_with_slow_agent() { fault_port "$1"; }
