@@ -205,9 +205,23 @@ static bool is_new_fault(const struct grouping *g, const struct timeline_event *
 	return false;
 }
 
+/* Return true if the newest incident has just begun with a lost vote. A node can read on the disk that
+ * it has lost a partition before corosync reports that partition. */
+static bool awaits_its_cause(const struct grouping *g, const struct timeline_event *e)
+{
+	const struct incident *i = &g->list[g->count - 1];
+
+	return !g->lost && event_is(&i->timeline->event[i->first], EVENT_VOTE_LOST) &&
+	       timeline_event_start_ms(e) <= i->from_ms + SAME_CAUSE_MS;
+}
+
 static bool continues_incident(const struct grouping *g, const struct timeline_event *e)
 {
-	if (!g->count || is_new_fault(g, e) || is_further_loss(g, e))
+	if (!g->count)
+		return false;
+	if (awaits_its_cause(g, e))
+		return true;
+	if (is_new_fault(g, e) || is_further_loss(g, e))
 		return false;
 	if (timeline_event_start_ms(e) < g->list[g->count - 1].to_ms + INCIDENT_GAP_MS)
 		return true;

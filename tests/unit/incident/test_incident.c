@@ -982,3 +982,16 @@ CASE(fencing_has_a_reason_although_the_failure_has_none, pair, dies(100, 2, 1),
      fences_n2(104, QD_FENCE_REASON_DEAD), assert_causes(1, "unknown"))
 CASE(confirmation_of_a_stopped_node_is_no_further_loss, pair, put(100, 2, "stopping", 2),
      put(120, 1, "fence-confirmed", 2), put(120, 1, "node-fenced", 2), assert_causes(1, "stop"))
+
+/* The loser can learn of its defeat from the disk before any corosync reports a membership. */
+static void vote_is_lost_before_the_partition(double at_s)
+{
+	put(at_s, 2, "vote-lost", 2);
+	membership(100, 1, 1, true);
+	membership(100.1, 2, 2, false);
+}
+
+CASE(lost_vote_belongs_to_the_partition_that_follows, pair, vote_is_lost_before_the_partition(96),
+     assert_causes(3, "partition"))
+CASE(lost_vote_does_not_belong_to_a_much_later_partition, pair,
+     vote_is_lost_before_the_partition(80), assert_causes(3, "unknown, partition"))
