@@ -149,8 +149,9 @@ explanation_check() {
 	request_without_qdiskd*) interrupted=$(another_node "$2") && truth_expect stop "$interrupted" "$TRUTH_SINCE_MS" ;;
 	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
 	esac
-	# A daemon that starts during a fencing repeats it; see KNOWN LIMITATIONS in qdisk-safety(7).
-	if [[ $1 == request_without_qdiskd* && $(node_deaths "$2" 0 | wc -l) -gt 1 ]]; then
+	# A new daemon that has not seen its peer fail fences it for being absent.
+	if [[ $1 == request_without_qdiskd || $1 == power_during_qdiskd_restart ]] &&
+		log_contains "$(another_node "$2")" 'because it stayed absent'; then
 		truth_expect 'fence-decision?' "$2" "$TRUTH_SINCE_MS"
 	fi
 	for n in $(all_nodes); do
