@@ -312,9 +312,11 @@ fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 # the fence device tells the nodes apart in time.
 agents_slow_down() {
 	local n
-	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
 	# On a busy machine, Pacemaker would start the service only after the slow device.
 	node_exec 1 crm_attribute --name load-threshold --update 10000%
+	# Pacemaker restarts a device from which add-disk has removed a delay.
+	node_exec 1 crm_resource --wait
+	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
 }
 prepare_port_with_slow_agent() { agents_slow_down; }
 fault_port_with_slow_agent() { fault_port "$1"; }
