@@ -411,7 +411,7 @@ help:
 	@echo 'Test (see tests/README):'
 	@echo '  check           install missing packages and run the main tests; five minutes; V=1 lists every test'
 	@echo '                  TESTS= selects test programs, or suites: unit sim model mutants fuzz device cluster'
-	@echo '  check-all       run all tests that fit into an hour, including mutants, fuzzing and random faults'
+	@echo '  check-all       run all tests that fit into an hour, including fuzzing and random faults'
 	@echo '  check-build     run only the unit test programs, as the package builds do'
 	@echo '  check-debian13  test the packages on fresh machines with systemd: setup, reboots, power cuts, upgrades'
 	@echo '  check-release   follow the README of the source archive on two bare Debian 13 machines'

@@ -92,10 +92,10 @@ check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(so
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
 	discover probe pacemaker host texts liveness_msg cpg data
 check_fuzz := tests/fuzz/smoke.sh
-check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm) tests/sim/processors.sh
+check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm)
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so only virtual machine tests may run beside them.
-# check-all runs a part of one of them.
+# check-all runs at most a part of one of them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh tests/integration/cluster/cman/libcman_*.sh))
@@ -107,11 +107,16 @@ rotation_0 := configuration/add_remove_disk configuration/edited_files diagnosis
 rotation_1 := configuration/task_sequences diagnosis/why fencing/fence_coordination disk/other_disks
 rotation_2 := disk/outage configuration/coordinated_restart manual/troubleshooting configuration/no_cluster_conf
 rotation = $(foreach g,$(1),$(rotation_$g:%=tests/integration/cluster/%.sh))
+# The long tests that must run alone rotate with them.
+alone_0 := tests/system/vm/rotate.sh
+alone_1 := $(check_mutants)
+alone_2 := tests/sim/processors.sh $(check_everyday)
 # The time of the last commit is the default, so that a failure can be repeated.
 rotation_seed = $(or $(SEED),$(shell git log -1 --format=%ct 2>/dev/null || date +%Y%m%d))
+rotation_group = $(shell expr $(rotation_seed) / 7 % 3)
 # These are long too, and begin early so that no lane is left running alone at the end.
 check_long := $(patsubst %,tests/integration/cluster/%.sh,fencing/startup_wait fencing/shared_network random/random_faults)
-check_rotated = $(call rotation,$(shell expr $(rotation_seed) / 7 % 3)) $(check_long) \
+check_rotated = $(call rotation,$(rotation_group)) $(check_long) \
 	$(filter-out $(call rotation,0 1 2) $(check_long),$(check_cluster))
 # What users run first, and the main guarantees, on real corosync. The longest script comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
@@ -182,8 +187,8 @@ check-all:
 	@echo "SEED=$(rotation_seed) selects among the longest tests."
 	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(rotation_seed) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
 		$(run) $(quiet) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) -j 1 \
-		$(check_sim) $(check_model) $(check_mutants) $(check_fuzz) $(check_elsewhere) $(check_everyday) \
-		tests/system/vm/rotate.sh $(lanes) $(check_vm) $(check_rotated) $(check_cman)
+		$(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) $(alone_$(rotation_group)) \
+		$(lanes) $(check_vm) $(check_rotated) $(check_cman)
 
 # The package builds run this target, which needs only cmocka in addition to the build dependencies.
 .PHONY: check-build
