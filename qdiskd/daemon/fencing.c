@@ -99,6 +99,12 @@ static bool news_counts(struct daemon *d, uint32_t id, const struct news_item *n
 	return news->ended_after_ms > life->returned_ms && news->heard_ms > life->alive_ms;
 }
 
+/* Return false if the device may have cut the power before the peer last returned. */
+static bool news_is_first_hand(const struct daemon *d, uint32_t id, const struct news_item *news)
+{
+	return news->began_after_ms > d->fencing.life[id - 1].returned_ms;
+}
+
 bool fencing_confirmation_stands(struct daemon *d, uint32_t node_id)
 {
 	const uint64_t at_ms = d->fencing.confirmed_ms[node_id - 1];
@@ -117,9 +123,7 @@ void fencing_on_news(struct daemon *d, uint32_t node_id)
 	}
 	if (!news_counts(d, node_id, news))
 		return;
-
-	/* The device may have cut the power before the peer returned. */
-	if (news->began_after_ms <= d->fencing.life[node_id - 1].returned_ms) {
+	if (!news_is_first_hand(d, node_id, news)) {
 		if (qd_needs_first_hand_news(&d->engine.state, node_id))
 			return;
 		d->fencing.first_hand &= ~qd_bit(node_id);
@@ -282,5 +286,83 @@ void fencing_track_peers(struct daemon *d, const struct qd_state *state)
 		life_update(&d->fencing.life[id - 1], m);
 		request_expire(d, id, m);
 		operation_expire(d, state, id);
+	}
+}
+
+/* ---- News that arrives while no operation runs ---- */
+
+/* Return true if this node is one of a pair, and its vote waits for the fencing of the peer. With the
+ * disk, that happens if this node has not watched the peer fall silent, as after a hang. */
+static bool vote_awaits_fencing(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = &s->peer[id - 1];
+
+	if (qd_needs_first_hand_news(s, id))
+		return true;
+	if (qd_count(s->params.nodes) != 2 || s->cs.quorate || qd_has(s->cs.members, id))
+		return false;
+	return m->dead && !fenced_still(m);
+}
+
+/* Return true if Pacemaker has reported that fencing, and no operation is there to use the report. */
+static bool needed_news_is_unused(struct daemon *d, uint32_t id)
+{
+	const struct qd_state *s = &d->engine.state;
+	const struct news_item *news = &d->fence_news.fenced[id - 1];
+
+	if (d->config.fence != QD_FENCE_AUTO && d->config.fence != QD_FENCE_PACEMAKER)
+		return false;
+	if (!vote_awaits_fencing(s, id) || qd_peer_may_be_running(s, id))
+		return false;
+	if (s->starting.awaited || fence_busy(&d->fence, id))
+		return false;
+	return news_counts(d, id, news) && news_is_first_hand(d, id, news);
+}
+
+/* The peer may have returned while the helper ran. A success that does not prove a loss of power is
+ * left to the next operation, which may have other means. */
+static void news_check_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
+{
+	struct daemon *d = arg;
+	const struct qd_state *s = &d->engine.state;
+	const uint32_t id = d->fencing.news_check.node_id;
+
+	(void)now_ms;
+	if (outcome != FENCE_POWERED_OFF || !needed_news_is_unused(d, id))
+		return;
+	log_line(LOG_NOTICE, "fence %s success", daemon_node_name(d, id));
+	returns_cover(&d->fencing.returns, id, s->cs.membership_count);
+	qd_engine_fenced(&d->engine, id, s->peer[id - 1].block.incarnation, QD_FENCE_SUCCESS,
+			 /* first_hand */ true);
+	status_refresh(d);
+}
+
+/* The task claims no quorum, so a success of sbd or of a watchdog proves nothing here. */
+static void news_check_start(struct daemon *d, uint32_t id)
+{
+	struct news_check *check = &d->fencing.news_check;
+	const struct fence_task task =
+		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
+
+	*check = (struct news_check){
+		.helper = { .on_message = fencing_on_message, .done = news_check_done, .arg = d },
+		.node_id = id,
+		.heard_ms = d->fence_news.fenced[id - 1].heard_ms,
+	};
+
+	/* If the helper cannot be started, the next operation still uses the news. */
+	(void)fence_helper_start(&check->helper, &d->runner, FENCE_TASK_ACCEPT, &task,
+				 daemon_now_ms());
+}
+
+void fencing_tick(struct daemon *d)
+{
+	const struct news_check *check = &d->fencing.news_check;
+
+	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
+		const bool is_new = d->fence_news.fenced[id - 1].heard_ms > check->heard_ms;
+
+		if (is_new && !check->helper.running && needed_news_is_unused(d, id))
+			news_check_start(d, id);
 	}
 }

@@ -43,6 +43,13 @@ struct peer_life {
 	uint64_t incarnation, heartbeat_ms; /* as last examined */
 };
 
+/** The latest check of what a success of Pacemaker proves; see fencing_tick(). */
+struct news_check {
+	struct fence_helper helper;
+	uint32_t node_id;
+	uint64_t heard_ms; /* identifies the news, which is checked only once */
+};
+
 /** The daemon's record of fencing. Arrays are at [node ID - 1]. All zero is the initial state. */
 struct fencing {
 	/* Incarnations. A node whose slot has not been read has the incarnation 0. */
@@ -56,6 +63,7 @@ struct fencing {
 	uint64_t confirmed_ms[QD_NODE_MAX]; /* see fencing_confirmed() */
 	struct requested_action action[QD_NODE_MAX];
 	struct node_returns returns;
+	struct news_check news_check;
 	struct fence_log_limit log_limit;
 };
 
@@ -83,6 +91,13 @@ bool fencing_may_be_outdated(struct daemon *d, uint32_t node_id);
 
 /** Callback of fence_news_tick(): give the news to the peer's operation, if it counts. */
 void fencing_on_news(struct daemon *d, uint32_t node_id);
+
+/**
+ * Report to the engine that Pacemaker has fenced the peer of a pair, if this node's vote waits for
+ * that and no operation runs. An operation might have to wait for this node's round and for the
+ * fence device. This function switches no device, so it waits for neither. Call it at each tick.
+ */
+void fencing_tick(struct daemon *d);
 
 /** Return true if Pacemaker has reported a confirmation for the peer that still counts, and that is
  * newer than the last call of fencing_confirmed(). */

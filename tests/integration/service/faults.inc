@@ -31,7 +31,7 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	power_with_promotable:1:1:2:fast cluster_traffic_with_promotable:1:2:2:fast
 	wrong_ranking:1:1:2:fast wrong_ranking:1:2:2:fast cable_with_bridge:2:2:2:fast
 	cable_with_silent_gateway:1:2:2:fast service_port_with_management_gateway:2:2:2:fast
-	cluster_traffic_with_priority:1:2:2:fast"
+	cluster_traffic_with_priority:1:2:2:fast request_after_disk_loss:1:1:2:fast"
 
 # expected_failure CASE: print the counts in which the case is known to be worse than without a
 # quorum disk, a colon, and the reason. The case fails unless exactly those are worse, so that its
@@ -62,7 +62,7 @@ loss_of() {
 	short_pause | short_cable_with_disk | pause_in_maintenance | pause_without_fencing)
 		echo "none: the node returns by itself, and the predictions are for lasting failures" ;;
 	power_and_disk | power_after_disk_loss | second_power | power_after_rejoin | power_during_qdiskd_restart | \
-		request_with_hung_qdiskd | last_qdiskd_killed | last_qdiskd_restarted)
+		request_with_hung_qdiskd | request_after_disk_loss | last_qdiskd_killed | last_qdiskd_restarted)
 		echo "none: it consists of two failures, and each prediction is for one" ;;
 	request_without_qdiskd) echo "none: the node that would be asked runs no qdiskd" ;;
 	rolling_reboot) echo "none: a planned shutdown is not a failure" ;;
@@ -86,7 +86,7 @@ cause_of() {
 	quick_reboot) echo "unknown|$request" ;;
 	last_qdiskd_* | rolling_reboot) echo "$STOP_CAUSES" ;;
 	*power* | pause) echo unknown ;;
-	request_without_qdiskd* | request_with_hung_qdiskd*) echo 'fence-request|unknown' ;;
+	request_without_qdiskd* | request_with_hung_qdiskd* | request_after_disk_loss) echo 'fence-request|unknown' ;;
 	pause_*) echo stall ;;
 	corosync) echo corosync ;;
 	pacemaker | failed_stop | request) echo "$request" ;;
@@ -432,6 +432,14 @@ fault_power_after_disk_loss() {
 	disk_was_hit "$(another_node "$1")"
 	nap 15
 	fault_power "$1"
+}
+
+# The disk has failed a while before an administrator has the node fenced.
+fault_request_after_disk_loss() {
+	disk_dies "$(another_node "$1")"
+	disk_was_hit "$(another_node "$1")"
+	nap 15
+	fault_request "$1"
 }
 
 # Every request has taken that many milliseconds for a while when the node loses power.

@@ -17,7 +17,7 @@ enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 static struct daemon d;
 static struct qd_peer *const n2 = &d.engine.state.peer[1];
 static bool agent_runs, dropped, left_off;
-static unsigned agents_started;
+static unsigned agents_started, checks_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
 static bool credited_first_hand;
 static enum fence_news_kind news; /* what the last operation has been told */
@@ -91,21 +91,28 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	helper->running = false;
 }
 
-/* The remaining stubs only satisfy the linker. */
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
 {
-	(void)helper, (void)runner, (void)name, (void)task, (void)now_ms;
+	(void)runner, (void)now_ms;
+	assert_string_equal(name, FENCE_TASK_ACCEPT);
+	assert_false(task->has_quorum);
+	is(task->node_id, 2);
+	assert_string_equal(task->name, "n2");
+	helper->running = true;
+	checks_started++;
 	return 0;
 }
 
 struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id, uint32_t self_id,
 				const char *name)
 {
-	(void)config, (void)node_id, (void)self_id, (void)name;
-	return (struct fence_task){ 0 };
+	return (struct fence_task){
+		.config = config, .node_id = node_id, .self_id = self_id, .name = name
+	};
 }
 
+/* The remaining stubs only satisfy the linker. */
 void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds)
 {
 	(void)engine, (void)seconds;
@@ -150,7 +157,7 @@ static void setup(void)
 
 	memset(&d, 0, sizeof(d));
 	agent_runs = dropped = false;
-	agents_started = 0;
+	agents_started = checks_started = 0;
 	credited = 0;
 	d.params.node_id = s->params.node_id = s->master = 1;
 	d.params.nodes = s->params.nodes = 3;
@@ -430,6 +437,7 @@ static void later(void)
 	clock_ms += 10000;
 	cycle();
 	fence_news_tick(&d, fencing_on_news);
+	fencing_tick(&d);
 	control_tick(&d);
 }
 
@@ -637,6 +645,86 @@ TEST(slot_that_was_never_read_can_be_confirmed_only_without_the_disk, news_neede
 CASE(confirmation_is_first_hand_but_a_reported_success_is_not, news_needed,
      replies("fence-done n2 5", "ok "), assert_false(credited_first_hand), n2->tick_known = true,
      n2->missed = 99, replies("fence-ack n2", "ok "), assert_true(credited_first_hand))
+
+/* ---- News that arrives while no operation runs ---- */
+
+static void waiting_for_a_round(void)
+{
+	news_needed();
+	n2->tick_known = true;
+	n2->missed = 99;
+}
+
+static void news_is_checked(void)
+{
+	waiting_for_a_round();
+	reported(LISTENER_FENCED);
+	is(checks_started, 1);
+	is(credited, 0);
+}
+
+static void check_ends(enum fence_outcome outcome)
+{
+	struct fence_helper *helper = &d.fencing.news_check.helper;
+
+	helper->running = false;
+	helper->done(helper->arg, outcome, clock_ms);
+}
+
+static void success_is_not_checked(void)
+{
+	reported(LISTENER_FENCED);
+	is(checks_started, 0);
+}
+
+CASE(needed_news_counts_without_an_operation, news_is_checked, check_ends(FENCE_POWERED_OFF),
+     is(credited, FAILED_ONE), assert_true(credited_first_hand), is(agents_started, 0),
+     assert_false(fencing_may_be_outdated(&d, 2)))
+CASE(success_without_a_loss_of_power_is_left_to_an_operation, news_is_checked,
+     check_ends(FENCE_SUCCEEDED), is(credited, 0), fencing_uses(FENCE_NEWS_FENCED))
+CASE(each_success_is_checked_once_and_in_turn, news_is_checked, reported(LISTENER_FENCED),
+     is(checks_started, 1), check_ends(FENCE_FAILED), later(), is(checks_started, 2),
+     check_ends(FENCE_CUT_OFF), later(), is(checks_started, 2), is(credited, 0))
+CASE(return_during_the_check_voids_the_news, news_is_checked, n2_joins_and_leaves(),
+     check_ends(FENCE_POWERED_OFF), is(credited, 0))
+CASE(sign_of_life_during_the_check_voids_the_news, news_is_checked, n2->last_traffic_ms = clock_ms,
+     check_ends(FENCE_POWERED_OFF), is(credited, 0))
+CASE(operation_that_starts_during_the_check_takes_the_news, news_is_checked,
+     fencing_request(&d, 2, FAILED_ONE), is(news, FENCE_NEWS_FENCED), check_ends(FENCE_POWERED_OFF),
+     is(credited, 0))
+CASE(old_operation_is_not_checked, waiting_for_a_round, old_operation_succeeds(),
+     is(checks_started, 0))
+CASE(check_waits_for_the_heartbeat_to_time_out, waiting_for_a_round, n2->missed = 0,
+     success_is_not_checked(), n2->missed = 99, later(), is(checks_started, 1))
+CASE(success_does_not_end_the_startup_wait, waiting_for_a_round,
+     d.engine.state.starting.awaited = qd_bit(2), success_is_not_checked())
+CASE(success_is_checked_only_if_qdiskd_may_fence_through_pacemaker, waiting_for_a_round,
+     d.config.fence = QD_FENCE_AGENTS, success_is_not_checked(), d.config.fence = QD_FENCE_OFF,
+     success_is_not_checked(), d.config.fence = QD_FENCE_PACEMAKER, later(), is(checks_started, 1))
+CASE(operation_from_the_moment_of_a_return_is_not_checked, waiting_for_a_round, later(),
+     listener_reports(LISTENER_FENCED, d.fencing.life[1].returned_ms, clock_ms),
+     is(checks_started, 0))
+
+/* This node has the disk and needs no first-hand news, but has lost quorum while it hung. */
+static void back_from_a_hang(void)
+{
+	n2_has_left();
+	n2->dead = true;
+	d.engine.state.cs.quorate = false;
+}
+
+CASE(news_counts_without_an_operation_after_a_hang, back_from_a_hang, reported(LISTENER_FENCED),
+     is(checks_started, 1), check_ends(FENCE_POWERED_OFF), is(credited, FAILED_ONE))
+CASE(node_with_the_disk_first_declares_the_peer_dead, back_from_a_hang, n2->dead = false,
+     success_is_not_checked())
+CASE(quorate_node_leaves_the_news_to_an_operation, back_from_a_hang,
+     d.engine.state.cs.quorate = true, success_is_not_checked())
+CASE(larger_cluster_leaves_the_news_to_an_operation, back_from_a_hang,
+     d.engine.state.params.nodes = ALL, success_is_not_checked())
+CASE(success_for_a_member_is_not_checked, back_from_a_hang, membership(N1_N2),
+     success_is_not_checked())
+CASE(success_for_a_fenced_peer_is_not_checked, back_from_a_hang, n2->fenced = true,
+     n2->fenced_incarnation = FAILED_ONE, success_is_not_checked())
 
 /* ---- Turning the node off, or rebooting it ---- */
 

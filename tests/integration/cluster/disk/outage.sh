@@ -212,6 +212,21 @@ slow_device_without_ping_gets_a_request_only_after_it_has_answered() {
 	disk_returns 1
 }
 
+# The device answers no probe after it has switched, so qdiskd cannot begin an operation of its own.
+fencing_by_pacemaker_gives_quorum_without_a_race() {
+	node_exec 1 crm_resource --resource pdu2 --delete-parameter ip > /dev/null
+	disk_outage_begin err 2
+	node_spawn 1 stonith_admin --reboot n2 > /dev/null 2>&1
+	await 60 fenced_once 2 "$since"
+	: > "$RIG_ST/refuses.pdu2"
+	takes_over 1
+	switchings_are "pdu2 reboot"
+	quorum_follows_fencing 1 2
+	switch_faults_clear
+	node_exec 1 crm_resource --resource pdu2 --set-parameter ip --parameter-value "$SWITCH_ADDRESS" > /dev/null
+	disk_returns 1
+}
+
 # Pacemaker's history has successes for n2 from the earlier scenarios.
 survivor_without_a_fencer_waits_for_manual_confirmation() {
 	disk_outage_begin err 2
@@ -322,6 +337,7 @@ pair_scenarios() {
 	scenario survivors_keep_quorum_without_fencing_after_clean_shutdown_in_outage
 	scenario fencing_that_began_before_qdiskd_started_is_repeated
 	scenario slow_device_without_ping_gets_a_request_only_after_it_has_answered
+	scenario fencing_by_pacemaker_gives_quorum_without_a_race
 	scenario survivor_without_a_fencer_waits_for_manual_confirmation
 	scenario node_that_boots_alone_and_does_not_wait_fences_its_peer_first
 }
