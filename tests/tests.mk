@@ -95,7 +95,6 @@ check_fuzz := tests/fuzz/smoke.sh
 check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm)
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so only virtual machine tests may run beside them.
-# check-all runs at most a part of one of them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh tests/integration/cluster/cman/libcman_*.sh))
@@ -108,9 +107,9 @@ rotation_1 := configuration/task_sequences diagnosis/why fencing/fence_coordinat
 rotation_2 := disk/outage configuration/coordinated_restart manual/troubleshooting configuration/no_cluster_conf
 rotation = $(foreach g,$(1),$(rotation_$g:%=tests/integration/cluster/%.sh))
 # The long tests that must run alone rotate with them.
-alone_0 := tests/system/vm/rotate.sh
+alone_0 := tests/sim/processors.sh
 alone_1 := $(check_mutants)
-alone_2 := tests/sim/processors.sh $(check_everyday)
+alone_2 := $(check_everyday)
 # The time of the last commit is the default, so that a failure can be repeated.
 rotation_seed = $(or $(SEED),$(shell git log -1 --format=%ct 2>/dev/null || date +%Y%m%d))
 rotation_group = $(shell expr $(rotation_seed) / 7 % 3)
@@ -185,7 +184,7 @@ check-all:
 	$(Q)$(build) tests
 	$(Q)$(build) tests FUZZ=1
 	@echo "SEED=$(rotation_seed) selects among the longest tests."
-	$(Q)$(as_root) VM_SCRIPTS="$(check_storage)" VM_SEED=$(rotation_seed) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
+	$(Q)$(as_root) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
 		$(run) $(quiet) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) -j 1 \
 		$(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) $(alone_$(rotation_group)) \
 		$(lanes) $(check_vm) $(check_rotated) $(check_cman)

@@ -285,8 +285,8 @@ failure_explain() {
 }
 
 # lab_main [NAME...]: boot the machines, run the scenarios in the array $preparation, and then those
-# that are named. If none is named, run all in the array $scenarios, or only one of them if VM_PICK
-# is set to a number. Each of these must therefore begin and end with a healthy cluster.
+# that are named. If none is named, run all in the array $scenarios. Each of these must therefore
+# begin and end with a healthy cluster.
 lab_main() {
 	local name
 	if [ -n "${LAB_ATTACH:-}" ]; then
@@ -294,7 +294,6 @@ lab_main() {
 		"$@"
 		return
 	fi
-	[ $# -gt 0 ] || [ -z "${VM_PICK:-}" ] || set -- "${scenarios[VM_PICK % ${#scenarios[@]}]}"
 	[ $# -gt 0 ] || set -- "${scenarios[@]}"
 	lab_begin || { echo "Bail out! the virtual machines could not be started"; exit 99; }
 	[ -z "${LAB_KEEP:-}" ] || diag "to use the machines: LAB_ATTACH=$lab $0 scenario NAME, or ... on 1 COMMAND"
