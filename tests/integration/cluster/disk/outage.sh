@@ -101,6 +101,16 @@ disk_returns() {
 	no_node_fenced "$back"
 }
 
+# Without an address to ping, qdiskd can probe the device only through its agent.
+pdu2_address_remove() {
+	node_exec 1 crm_resource --resource pdu2 --delete-parameter ip > /dev/null
+}
+
+pdu2_restore() {
+	switch_faults_clear
+	node_exec 1 crm_resource --resource pdu2 --set-parameter ip --parameter-value "$SWITCH_ADDRESS" > /dev/null
+}
+
 # ---- A pair ----
 
 service_moves_when_its_node_dies_together_with_the_disk() {
@@ -195,7 +205,7 @@ fencing_that_began_before_qdiskd_started_is_repeated() {
 # Like the service of a cloud, the device has no address to ping, and needs 10 seconds. It reports the
 # dead peer as off. At first it refuses every login.
 slow_device_without_ping_gets_a_request_only_after_it_has_answered() {
-	node_exec 1 crm_resource --resource pdu2 --delete-parameter ip > /dev/null
+	pdu2_address_remove
 	disk_outage_begin err 2
 	: > "$RIG_ST/refuses.pdu2"
 	echo 10 > "$RIG_ST/slow.pdu2"
@@ -207,14 +217,13 @@ slow_device_without_ping_gets_a_request_only_after_it_has_answered() {
 	takes_over 1
 	switchings_are "pdu2 reboot"
 	quorum_follows_fencing 1 2
-	switch_faults_clear
-	node_exec 1 crm_resource --resource pdu2 --set-parameter ip --parameter-value "$SWITCH_ADDRESS" > /dev/null
+	pdu2_restore
 	disk_returns 1
 }
 
 # The device answers no probe after it has switched, so qdiskd cannot begin an operation of its own.
 fencing_by_pacemaker_gives_quorum_without_a_race() {
-	node_exec 1 crm_resource --resource pdu2 --delete-parameter ip > /dev/null
+	pdu2_address_remove
 	disk_outage_begin err 2
 	node_spawn 1 stonith_admin --reboot n2 > /dev/null 2>&1
 	await 60 fenced_once 2 "$since"
@@ -222,8 +231,7 @@ fencing_by_pacemaker_gives_quorum_without_a_race() {
 	takes_over 1
 	switchings_are "pdu2 reboot"
 	quorum_follows_fencing 1 2
-	switch_faults_clear
-	node_exec 1 crm_resource --resource pdu2 --set-parameter ip --parameter-value "$SWITCH_ADDRESS" > /dev/null
+	pdu2_restore
 	disk_returns 1
 }
 
