@@ -48,11 +48,22 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 		   line);
 }
 
+/* Return true if the result says that this node can fence, although no query has succeeded. */
+static bool is_assumption(const char *result)
+{
+	char *finding;
+
+	return (strtoul(result, &finding, 10) & QD_EXT_CAN_FENCE) &&
+	       strcmp(finding, " " FENCE_PROBE_ANSWER) != 0;
+}
+
 /* The probe of the fence device may report twice, and its later result replaces the earlier one. */
 static void on_device_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct daemon *d = arg;
 
+	if (kind == FENCE_MSG_RESULT && d->probes.needs_query && is_assumption(text))
+		return;
 	if (kind == FENCE_MSG_RESULT)
 		d->probes.found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
 	on_message(arg, kind, text);
@@ -143,11 +154,14 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 {
 	const char *name = daemon_node_name(d, id);
 
-	if (d->fence_monitor.failures[id - 1] > 0 &&
-	    fence_monitor_cannot_fence(&d->fence_monitor, id)) {
+	d->probes.needs_query = d->fence_monitor.failures[id - 1] > 0 &&
+				fence_monitor_cannot_fence(&d->fence_monitor, id);
+	if (d->probes.needs_query)
 		log_line(LOG_NOTICE,
-			 "probe result: the fence device of %s has failed its last test", name);
-	} else if (!d->params.fencing) {
+			 "the fence device of %s has failed its last test, so it counts only if it "
+			 "answers a status query",
+			 name);
+	if (!d->params.fencing && !d->probes.needs_query) {
 		results_add(d, QD_EXT_CAN_FENCE);
 	} else if (!login_take(&d->probes)) {
 		log_line(LOG_WARNING,

@@ -33,6 +33,7 @@ struct probe_history {
 struct probes {
 	struct qd_probe found; /* the results so far */
 	struct fence_helper device, network, pacemaker;
+	bool needs_query; /* the device has failed its last test, so a ping does not count */
 	struct fence_helper
 		race; /* probes the fence device for the race of a pair without the disk */
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */

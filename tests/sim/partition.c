@@ -29,7 +29,8 @@ static bool probes_are_in_time(const struct sim_world *w)
 }
 
 /* Return what the node's probes find. An isolated node has lost its carrier in half of the runs.
- * In a quarter of the runs, the gateway ignores the pings of all nodes. */
+ * In a quarter of the runs, the gateway ignores the pings of all nodes. Some of the nodes whose
+ * gateway answers have lost the carrier of a separate heartbeat network. */
 static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 {
 	const uint64_t bits = hash(w, n->id, 0);
@@ -47,6 +48,8 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 		flags |= reaches ? QD_EXT_GATEWAY_ANSWERS : QD_EXT_GATEWAY_SILENT;
 	else if (hash(w, 0, 4) % 2)
 		flags |= QD_EXT_GATEWAY_SILENT;
+	if ((flags & QD_EXT_GATEWAY_ANSWERS) && bits / 32 % 2)
+		flags |= QD_EXT_NO_CARRIER;
 	if (active)
 		flags |= QD_EXT_ACTIVE;
 	if (active && bits / 4 % 2)
@@ -126,6 +129,8 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 		return UINT32_MAX;
 	if (2 * nodes > w->setup.nodes)
 		any |= QD_EXT_CAN_FENCE;
+	if (any & QD_EXT_GATEWAY_ANSWERS)
+		all &= ~(uint32_t)QD_EXT_NO_CARRIER;
 	favored = (any & QD_EXT_TOP_PRIORITY) && (any & (QD_EXT_CAN_FENCE | QD_EXT_SERVING));
 	serves = (any & QD_EXT_SERVING) &&
 		 ((any & QD_EXT_GATEWAY_ANSWERS) || !(any & QD_EXT_CAN_FENCE));

@@ -202,7 +202,7 @@ static const char *criterion_text(uint64_t criterion)
 		[QD_BY_QUORUM] = "can be quorate",
 		[QD_BY_HEURISTICS] = "passes the heuristics",
 		[QD_BY_FENCING] = "is more likely to succeed in fencing",
-		[QD_BY_CARRIER] = "has carrier on a corosync link",
+		[QD_BY_CARRIER] = "has carrier on a corosync link or reaches its gateway",
 		[QD_BY_GATEWAY] = "has not lost its gateway",
 		[QD_BY_VOTES] = "has more votes",
 		[QD_BY_PACEMAKER] = "is active in Pacemaker",

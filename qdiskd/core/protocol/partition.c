@@ -212,6 +212,13 @@ static bool has_top_priority(const struct qd_state *s, qd_mask running, bool can
 	       (can_fence || nodes_with(s, running, QD_EXT_SERVING));
 }
 
+/* A node whose gateway answers has carrier where its clients are, even if corosync has none. */
+static bool has_carrier(const struct qd_state *s, qd_mask running)
+{
+	return nodes_with(s, running, QD_EXT_NO_CARRIER) != running ||
+	       nodes_with(s, running, QD_EXT_GATEWAY_ANSWERS);
+}
+
 /* The value of a partition by each criterion, at [enum qd_criterion]. More is better. */
 struct ranking {
 	uint32_t value[QD_CRITERIA];
@@ -228,7 +235,7 @@ static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 				 !outage_bars_partition(s, members),
 		[QD_BY_HEURISTICS] = nodes_with(s, running, QD_EXT_SCORE_LOW) != running,
 		[QD_BY_FENCING] = can_fence,
-		[QD_BY_CARRIER] = nodes_with(s, running, QD_EXT_NO_CARRIER) != running,
+		[QD_BY_CARRIER] = has_carrier(s, running),
 		[QD_BY_GATEWAY] = nodes_with(s, running, QD_EXT_GATEWAY_SILENT) != running,
 		[QD_BY_VOTES] = votes,
 		[QD_BY_PACEMAKER] = nodes_with(s, running, QD_EXT_ACTIVE) != 0,

@@ -305,12 +305,6 @@ bool fence_pacemaker_is_fencing(struct fence_session *s);
 #define FENCE_TOO_SLOW_TO_PROBE \
 	"it needed more than 4 s: failovers will be slow, and in a partition only a ping can show that it is reachable"
 
-/** The findings of a probe of fence devices. */
-#define FENCE_PROBE_ANSWER    "the other node's fence device answers"
-#define FENCE_PROBE_PING      FENCE_PROBE_ANSWER " a ping"
-#define FENCE_PROBE_NO_ANSWER "no fence device of the other node answers"
-#define FENCE_PROBE_NO_DEVICE "the other node has no fence device"
-
 /** Send a probe's QD_EXT_* flags and its finding, and return FENCE_SUCCEEDED. */
 enum fence_outcome fence_probe_result(const struct fence_session *s, uint32_t flags,
 				      const char *finding);

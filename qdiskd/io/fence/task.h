@@ -55,6 +55,12 @@
 #define FENCE_TASK_PROBE_NETWORK   "probe-network"
 #define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
 
+/** The findings of a probe of fence devices. Only the first follows a successful query. */
+#define FENCE_PROBE_ANSWER    "the other node's fence device answers"
+#define FENCE_PROBE_PING      FENCE_PROBE_ANSWER " a ping"
+#define FENCE_PROBE_NO_ANSWER "no fence device of the other node answers"
+#define FENCE_PROBE_NO_DEVICE "the other node has no fence device"
+
 /** Probe the rival's fence device for the race of a pair without the disk. */
 #define FENCE_TASK_PROBE_RACE "probe-race"
 

@@ -104,16 +104,45 @@ TEST(logins_are_limited_while_the_network_is_unstable, setup)
 	is(logins, PROBE_LOGINS_MAX + 1);
 }
 
-TEST(device_that_has_failed_its_test_gets_no_login, setup)
+/* Return true if the node counts as able to fence after the probe has passed with this finding. */
+static bool can_fence_after(const char *finding)
 {
-	d.fence_monitor.failures[1] = 1;
-	traffic_stalls();
-	is(logins, 0);
-	is(d.engine.probe.results, 0);
+	char result[128];
+
+	(void)snprintf(result, sizeof(result), "%u %s", QD_EXT_CAN_FENCE, finding);
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, result);
+	return d.engine.probe.results & QD_EXT_CAN_FENCE;
 }
 
-CASE(node_with_a_broken_backup_device_is_still_probed, setup, d.fence_monitor.failures[1] = 1,
-     d.fence_monitor.degraded = qd_bit(2), traffic_stalls(), is(logins, 1))
+TEST(only_a_successful_query_outweighs_a_failed_test, setup)
+{
+	d.fence_monitor.failures[1] = 1;
+	for (unsigned fencing = 0; fencing < 2; fencing++) {
+		d.params.fencing = fencing;
+		traffic_stalls();
+		is(logins, fencing + 1);
+		assert_false(can_fence_after(FENCE_PROBE_PING));
+		assert_false(can_fence_after("the device is assumed to work"));
+		assert_true(can_fence_after(FENCE_PROBE_ANSWER));
+	}
+}
+
+TEST(failed_test_stands_when_the_logins_are_used_up, setup)
+{
+	d.fence_monitor.failures[1] = 1;
+	for (unsigned i = 0; i <= PROBE_LOGINS_MAX; i++)
+		traffic_stalls();
+	is(logins, PROBE_LOGINS_MAX);
+	assert_false(can_fence_after(FENCE_PROBE_PING));
+}
+
+TEST(ping_counts_if_only_a_backup_device_has_failed_its_test, setup)
+{
+	d.fence_monitor.failures[1] = 1;
+	d.fence_monitor.degraded = qd_bit(2);
+	traffic_stalls();
+	assert_true(can_fence_after(FENCE_PROBE_PING));
+}
 
 TEST(device_probe_is_cancelled_before_the_winner_fences, setup)
 {

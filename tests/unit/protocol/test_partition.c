@@ -121,7 +121,17 @@ TEST(reaching_a_fence_device_outranks_the_network_and_pacemaker)
 
 TEST(working_network_outranks_pacemaker)
 {
-	is(winner_of_pair(FENCES | SERVING | KEEP | QD_EXT_NO_CARRIER, FENCES), 2);
+	is(winner_of_pair(FENCES | SERVING | QD_EXT_NO_CARRIER, FENCES), 2);
+}
+
+TEST(gateway_that_answers_outweighs_a_missing_carrier)
+{
+	const uint32_t idle = FENCES | ACTIVE | KEEP, owner = idle | SERVING;
+
+	is(winner_of_pair(owner | QD_EXT_NO_CARRIER, idle), 1);
+	is(winner_of_pair(idle, owner | QD_EXT_NO_CARRIER), 2);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_SERVICES);
+	is(winner_of_pair(FENCES | SERVING | QD_EXT_GATEWAY_SILENT, idle | QD_EXT_NO_CARRIER), 2);
 }
 
 TEST(missing_carrier_outweighs_a_silent_gateway)
@@ -130,7 +140,7 @@ TEST(missing_carrier_outweighs_a_silent_gateway)
 
 	is(winner_of_pair(silent | QD_EXT_NO_CARRIER, silent), 2);
 	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_CARRIER);
-	is(winner_of_pair(FENCES | KEEP | QD_EXT_NO_CARRIER, silent), 2);
+	is(winner_of_pair(FENCES | QD_EXT_NO_CARRIER, silent), 2);
 	is(winner_of_pair(silent | SERVING, FENCES), 2);
 	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_GATEWAY);
 }
