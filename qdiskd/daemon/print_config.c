@@ -52,6 +52,7 @@ static void print_mistakes(const struct daemon *d)
 					     .corosync = &d->cs_config,
 					     .params = &d->params,
 					     .findings = &d->findings,
+					     .may_use_health = true,
 					     .loopback_name = loopback.name,
 					     .loopback_address = loopback.address };
 	static struct check_report report; /* large */

@@ -224,8 +224,8 @@ static void check_common_mistakes(struct checker *j)
 		enum qd_severity severity;
 		const char *name, *remedy, *text;
 	} mistakes[] = {
-		{ c->reboot == 0 && !c->corosync_conf_only, QD_SEV_WARNING, "reboot",
-		  IN_SETTINGS(c, "set reboot to 1"),
+		{ c->reboot == 0 && !c->corosync_conf_only && !f->may_use_health, QD_SEV_WARNING,
+		  "reboot", IN_SETTINGS(c, "configure ocf_qdisk_health(7), or set reboot to 1"),
 		  "reboot is disabled, so a node with an insufficient score "
 		  "withdraws its vote but keeps running" },
 		{ c->allow_kill == 0 && !c->corosync_conf_only, QD_SEV_WARNING, "allow-kill",

@@ -81,6 +81,8 @@ struct check_inputs {
 	bool stonith_off; /* the CIB sets stonith-enabled=false */
 	bool fence_qdisk; /* the CIB has a fence_qdisk device */
 	bool fence_none;  /* Pacemaker has fencing enabled, but neither a fence device nor sbd */
+	/* The CIB has ocf:qdisk:health and a rule for it, or the caller does not read the CIB. */
+	bool may_use_health;
 	/* Findings about this host and its fence agents, which are copied into the report. NULL if
 	 * the host was not inspected. */
 	const struct check_report *host;

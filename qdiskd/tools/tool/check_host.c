@@ -311,6 +311,7 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 	if (cib.policy != CIB_POLICY_IGNORE && !inputs->corosync->two_node)
 		cib_delays_check(&cib, pair_races(inputs->params, &cib), report);
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
+	inputs->may_use_health = cib.has_health_agent && cib.has_health_rule;
 	inputs->stonith_off = cib.fencing_disabled;
 	policy_check(&cib, inputs->params, report);
 	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);

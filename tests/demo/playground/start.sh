@@ -21,7 +21,7 @@ cluster_enter "$@"
 
 here=$(cd "$(dirname "$0")" && pwd)
 TRANSPORT=knet LUN=faulty POWER_WAIT=0
-stanza="<quorumd label=\"rig\" path_timeout=\"15\">
+stanza="<quorumd label=\"rig\" path_timeout=\"15\" reboot=\"0\">
 <heuristic program=\"qdisk-ping $ROUTER\" interval=\"1\" tko=\"3\"/></quorumd>"
 
 # The rule is that of ocf_qdisk_health(7).

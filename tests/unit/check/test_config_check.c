@@ -225,6 +225,16 @@ CASE(check_reports_an_error_if_sync_timeout_exceeds_the_sbd_watchdog_timeout, NU
      (void)qd_params_resolve(&config, &corosync, &params, &param_findings),
      assert_only("parameters", QD_SEV_ERROR, "exceeds sbd's watchdog timeout (5000 ms)"))
 
+TEST(check_accepts_a_disabled_reboot_only_with_the_health_agent)
+{
+	good();
+	config.reboot = 0;
+	assert_only("reboot", QD_SEV_WARNING, "reboot is disabled");
+	inputs.may_use_health = true;
+	check_configuration(&inputs, &report);
+	assert_int_equal(report.count, 0);
+}
+
 TEST(check_reports_pacemaker_with_fencing_disabled)
 {
 	good();
