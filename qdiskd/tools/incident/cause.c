@@ -127,6 +127,19 @@ static bool is_hang_before_death(const struct incident *i, const struct cause *c
 	       (last->at_ms > hang->at_ms || (hang->conditions & HAS_SLOW_DISK));
 }
 
+/* Return true if the incident is about fencing, but not of a node that was lost with this fault. */
+static bool is_unrelated_to_fencing(const struct incident *i, const struct cause *c)
+{
+	const qd_mask fenced =
+		incident_nodes(i, EVENT_NODE_FENCED | EVENT_FENCING_FAILED | EVENT_SELF_FENCED);
+
+	for_each_event (e, i) {
+		if (event_losses(e) & fenced & c->nodes)
+			return c->end_ms && c->end_ms + TOLERANCE_MS < timeline_event_start_ms(e);
+	}
+	return fenced != 0;
+}
+
 /* Return true if the node suffered something during the fault that such a fault can cause. */
 static bool did_harm(const struct incident *i, const struct cause *c)
 {
@@ -144,7 +157,7 @@ static bool did_harm(const struct incident *i, const struct cause *c)
 			continue;
 		if (c->kind == CAUSE_HEURISTIC) {
 			if (own && is_effect_of_score(e))
-				return true;
+				return !is_unrelated_to_fencing(i, c);
 		} else if ((event_losses(e) & c->nodes) ||
 			   (own && event_is(e, EVENT_VOTE_LOST | EVENT_QUORUM_LOST))) {
 			return true;
@@ -432,9 +445,14 @@ static void add_unexplained(const struct incident *i, qd_mask explained, struct 
 		add(all, blackout);
 		return;
 	}
-	for_each_node (id, blackout.nodes)
-		add(all,
-		    (struct cause){ .nodes = qd_bit(id), .event = unexplained_loss(i, all, id) });
+	for_each_node (id, blackout.nodes) {
+		struct cause c = { .nodes = qd_bit(id), .event = unexplained_loss(i, all, id) };
+
+		/* No failure precedes the request in Pacemaker's startup fencing. */
+		if (event_is(c.event, EVENT_FENCE_REQUESTED))
+			c.kind = CAUSE_FENCE_REQUEST;
+		add(all, c);
+	}
 }
 
 void causes_find(const struct incident *i, struct causes *ret)

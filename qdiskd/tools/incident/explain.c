@@ -336,7 +336,8 @@ static void explain_request(const struct incident *i, const struct cause *c, cha
 		    NAME(i, e->data.writer));
 	else
 		ADD(text, " fence_node or fence_qdisk on %s fenced", NAME(i, e->data.writer));
-	ADD(text, " the member %s at %s.", NAMES(i, c->nodes), TIME(i, e->at_ms));
+	ADD(text, " the %s %s at %s.", e->data.members & c->nodes ? "member" : "absent node",
+	    NAMES(i, c->nodes), TIME(i, e->at_ms));
 }
 
 static void explain_heuristic(const struct incident *i, const struct cause *c, char *text)

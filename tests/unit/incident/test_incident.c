@@ -485,6 +485,42 @@ CASE(title_names_all_nodes_on_which_a_heuristic_failed, pair, put(100, 1, "heuri
      put(101, 2, "heuristic-down", 2), assert_causes(3, "heuristic+heuristic"),
      has(title, "A heuristic failed on n1 and n2"))
 
+/* The router fails for n3, and for a while also for n1. */
+static void two_nodes_step_down_and_one_recovers(void)
+{
+	trio();
+	put(80, 3, "heuristic-down", 3);
+	put(81, 1, "heuristic-down", 1);
+	put(90, 3, "vote-lost", 3)->reason = QD_EVENT_REASON(QD_REASON_OUTRANKED);
+	put(91, 1, "vote-lost", 1)->reason = QD_EVENT_REASON(QD_REASON_OUTRANKED);
+	put(95, 1, "heuristic-up", 1);
+}
+
+TEST(heuristic_is_not_blamed_for_the_fencing_of_another_node, two_nodes_step_down_and_one_recovers)
+{
+	put(100, 3, "self-fenced", 3)->reason = QD_EVENT_REASON(QD_SELF_FENCE_SCORE);
+	put(110, 2, "node-fenced", 3);
+	assert_causes(3, "heuristic");
+	lacks(text, "failed on n1");
+}
+
+TEST(heuristic_is_not_blamed_for_a_fencing_after_its_recovery, two_nodes_step_down_and_one_recovers)
+{
+	dies(110, 1, 2);
+	put(120, 2, "node-fenced", 1);
+	assert_causes(6, "unknown");
+}
+
+TEST(request_is_the_cause_of_startup_fencing)
+{
+	cluster(1);
+	(void)snprintf(timeline.node[1].name, QD_NAME_LEN, "n2");
+	put(64, 1, "fence-requested", 2);
+	put(67, 1, "node-fenced", 2);
+	assert_causes(1, "fence-request");
+	has(text, "asked n1 to fence the absent node n2");
+}
+
 /* With a long token timeout, a ping heuristic fails before corosync notices the lost link. */
 static void heuristic_fails_before_a_partition(uint8_t unlinked)
 {
