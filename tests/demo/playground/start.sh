@@ -44,6 +44,7 @@ pair_start() {
 	for n in 1 2; do
 		packages_install $n
 		xmllint --format - <<< "${conf%<quorumd*}$stanza</cluster>" | cluster_conf_install $n
+		node_exec $n install "$here/systemctl.sh" /usr/bin/systemctl
 		ln -s "$here/boot.sh" "$RIG_ST/n$n/boot.local"
 		node_respawn $n 1
 		node_spawn $n "$here/boot.sh" 0 >> "$RIG_ST/n$n/console" 2>&1
@@ -65,9 +66,19 @@ commands_install() {
 		'complete -W "n1 n2 power cable disk router" fail restore' > "$RIG_ST/bashrc"
 }
 
+manual_install() {
+	local page
+	export MANPATH=$RIG_ST/man:
+	for page in "$here"/../../../man/*.[1-8]; do
+		install -D -m 644 -t "$RIG_ST/man/man${page##*.}" "$page"
+	done
+	command -v man > /dev/null || ln -s "$(command -v mandoc)" "$RIG_ST/bin/man"
+}
+
 echo "Starting two nodes, which takes about half a minute."
 pair_start < /dev/null
 commands_install
+manual_install
 "$RIG_ST/bin/help"
 
 # With an empty /run, a "systemctl" or "reboot" that was meant for a node cannot reach this machine's systemd.
