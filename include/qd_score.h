@@ -18,11 +18,12 @@ enum qd_heuristic_phase { QD_HEUR_IDLE, QD_HEUR_RUNNING };
 /** The state of one heuristic. */
 struct qd_heuristic_state {
 	enum qd_heuristic_phase phase;
-	bool up;	     /* it currently contributes to the score */
-	bool proven;	     /* it has succeeded at least once since it was configured */
-	uint32_t misses;     /* number of consecutive failures */
-	uint64_t next_ms;    /* when its next run is due */
-	uint64_t started_ms; /* when its latest run began */
+	bool up;	       /* it currently contributes to the score */
+	bool proven;	       /* it has succeeded at least once since it was configured */
+	uint32_t misses;       /* number of consecutive failures; see qd_score_ended() */
+	uint32_t uncounted_ms; /* the fraction of an interval that slow failures have left over */
+	uint64_t next_ms;      /* when its next run is due */
+	uint64_t started_ms;   /* when its latest run began */
 	/* The settings of struct qd_heuristic, with the defaults applied. */
 	uint32_t score, interval_ms, tko, timeout_ms;
 };
@@ -61,7 +62,17 @@ uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *heuristic,
 				  const struct qd_params *params);
 
 /**
- * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down.
+ * Get the time after which a run of a heuristic is killed.
+ *
+ * @return the configured timeout in milliseconds, or else the larger of the heuristic's interval
+ *         and params->heuristic_timeout_ms
+ */
+uint32_t qd_heuristic_timeout_ms(const struct qd_heuristic *heuristic,
+				 const struct qd_params *params);
+
+/**
+ * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down, if
+ * its runs end within its interval.
  *
  * @return the heuristic's interval * (its tko + 1), in milliseconds
  */
@@ -69,7 +80,7 @@ uint64_t qd_heuristic_down_ms(const struct qd_heuristic *heuristic, const struct
 
 /**
  * Initialize the state from the configured heuristics. All of them begin down and are due at once.
- * A heuristic's tko defaults to 3, and its timeout defaults to its interval.
+ * A heuristic's tko defaults to 3.
  *
  * @param[out] score  overwritten completely; it keeps no pointers into `config`
  */
@@ -110,6 +121,8 @@ enum qd_heuristic_end { QD_RUN_OK, QD_RUN_FAILED, QD_RUN_OVERDUE };
  * One success brings the heuristic up, and tko consecutive failures bring it down. The exception is
  * a heuristic that began up after a reload and has never succeeded. It stays up, so that a typing
  * error in its command cannot take nodes down, and QD_HEUR_UNPROVEN is returned once.
+ *
+ * A failed run counts once for each of the heuristic's intervals that it took, and at least once.
  *
  * @param index  the index that qd_score_due() returned
  */

@@ -342,38 +342,14 @@ static uint64_t path_timeout_ms(struct resolver *l)
 	return ms == QD_NEVER ? UINT64_MAX : ms;
 }
 
-/* Return true if a node's score is insufficient as soon as this one heuristic fails. */
-static bool heuristic_is_essential(const struct resolver *l, const struct qd_heuristic *h)
-{
-	uint32_t total = 0;
-
-	for (uint32_t i = 0; i < l->config->heuristic_count; i++)
-		total += l->config->heuristic[i].score;
-	return total - h->score < qd_score_required(l->params->min_score, total);
-}
-
-/* Return the longest time from the failure of a heuristic until a partition is decided against a
- * master on which it fails. An insufficient score counts as soon as it is on the disk, because the
- * master compares the partitions by it. A score that is merely lower must first move the master role. */
-static uint64_t heuristic_takeover_ms(const struct resolver *l, const struct qd_heuristic *h)
-{
-	const struct qd_params *p = l->params;
-	const uint64_t interval_ms = p->timings.interval_ms;
-	const uint64_t published_ms = qd_heuristic_down_ms(h, p) + 2 * interval_ms;
-
-	if (heuristic_is_essential(l, h))
-		return published_ms;
-	return published_ms + p->score_stable_ms + p->timings.master_wait * interval_ms;
-}
-
 /* The winner of a network partition depends on the scores at the time when corosync forms the new
- * membership. Warn if this heuristic is too slow to have moved the master role by then. */
+ * membership. Warn if this heuristic is too slow for its failure to be on the disk by then. */
 static void check_heuristic_times(struct resolver *l, const struct qd_heuristic *h,
 				  uint32_t interval_ms)
 {
 	const struct qd_params *p = l->params;
 	uint64_t membership_ms = (uint64_t)p->token_ms + p->consensus_ms;
-	uint64_t takeover_ms = heuristic_takeover_ms(l, h);
+	uint64_t takeover_ms = qd_heuristic_down_ms(h, p) + 2 * (uint64_t)p->timings.interval_ms;
 
 	if (takeover_ms > membership_ms)
 		finding_warning(
@@ -386,19 +362,33 @@ static void check_heuristic_times(struct resolver *l, const struct qd_heuristic 
 			(unsigned long long)membership_ms);
 }
 
+/* Return how far apart two nodes may notice the same failure. The run that brings a heuristic down
+ * may fail at once on one node. On another, it may begin one of its intervals later and hang until
+ * its timeout. The result then takes two cycles to be written and read. */
+static uint32_t score_stable_ms(const struct qd_config *c, const struct qd_params *p)
+{
+	uint32_t lag_ms = 0;
+
+	for (uint32_t i = 0; i < c->heuristic_count; i++) {
+		const struct qd_heuristic *h = &c->heuristic[i];
+
+		lag_ms = larger(lag_ms,
+				qd_heuristic_interval_ms(h, p) + qd_heuristic_timeout_ms(h, p));
+	}
+	return larger(10 * p->timings.interval_ms, lag_ms + 2 * p->timings.interval_ms);
+}
+
 static void resolve_timeouts(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
-	uint32_t slowest_ms = 0;
+	const bool like_cman = !c->corosync_conf_only && timings_are_explicit(&l->settings);
 
 	p->eviction_timeout_ms = eviction_timeout_ms(l);
 	p->path_timeout_ms = path_timeout_ms(l);
 	p->lease_ms = QD_LEASE_MS;
-	for (uint32_t i = 0; i < c->heuristic_count; i++)
-		slowest_ms = larger(slowest_ms, qd_heuristic_interval_ms(&c->heuristic[i], p));
-	p->score_stable_ms =
-		larger(10 * p->timings.interval_ms, slowest_ms + 2 * p->timings.interval_ms);
+	p->heuristic_timeout_ms = like_cman ? p->timings.interval_ms * (p->timings.tko - 1) : 0;
+	p->score_stable_ms = score_stable_ms(c, p);
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
 		check_heuristic_times(l, &c->heuristic[i],
 				      qd_heuristic_interval_ms(&c->heuristic[i], p));

@@ -10,8 +10,8 @@
 /* The upper limit of the default interval. Running a heuristic less often saves nothing. */
 #define INTERVAL_MAX_MS 2000u
 
-/* A short consensus timeout does not reduce the default interval below this, because the interval is
- * also the time within which the program must finish. */
+/* A short consensus timeout does not reduce the default interval below this, because the interval
+ * may also be the time within which the program must finish. */
 #define INTERVAL_SHORT_CONSENSUS_MS 500u
 
 /* Return the longest interval that lets a heuristic decide a network partition. Corosync forms the
@@ -43,6 +43,15 @@ uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_
 	return ms > least_ms ? ms : least_ms;
 }
 
+uint32_t qd_heuristic_timeout_ms(const struct qd_heuristic *h, const struct qd_params *p)
+{
+	const uint32_t interval_ms = qd_heuristic_interval_ms(h, p);
+
+	if (h->timeout_ms != QD_UNSET && h->timeout_ms != 0)
+		return h->timeout_ms;
+	return p->heuristic_timeout_ms > interval_ms ? p->heuristic_timeout_ms : interval_ms;
+}
+
 static uint32_t heuristic_tko(const struct qd_heuristic *h)
 {
 	return h->tko == QD_UNSET || h->tko == 0 ? DEFAULT_TKO : h->tko;
@@ -66,8 +75,7 @@ void qd_score_init(struct qd_score *score, const struct qd_config *config,
 		h->score = c->score;
 		h->interval_ms = qd_heuristic_interval_ms(c, p);
 		h->tko = heuristic_tko(c);
-		h->timeout_ms = c->timeout_ms == QD_UNSET || c->timeout_ms == 0 ? h->interval_ms
-										: c->timeout_ms;
+		h->timeout_ms = qd_heuristic_timeout_ms(c, p);
 		h->next_ms = now_ms;
 	}
 }
@@ -112,35 +120,56 @@ int qd_score_due(struct qd_score *score, uint64_t now_ms)
 			continue;
 		h->phase = QD_HEUR_RUNNING;
 		h->started_ms = now_ms;
-		h->next_ms = now_ms + h->interval_ms;
+
+		/* Runs start only at ticks. If those delays added up, the nodes would need
+		 * different times for tko failures. */
+		h->next_ms += h->interval_ms;
+		if (h->next_ms <= now_ms)
+			h->next_ms = now_ms + h->interval_ms;
 		return (int)i;
 	}
 	return -1;
+}
+
+/* Count a failed run once for each interval that it took, and at least once. Fractions add up, so
+ * that a node whose runs fail slowly does not fall further behind its peers with each run. Time
+ * beyond the timeout is a delay of the daemon, and does not count. */
+static void misses_count(struct qd_heuristic_state *h, uint64_t now_ms)
+{
+	const uint64_t elapsed_ms = now_ms - h->started_ms;
+	const uint32_t took_ms = elapsed_ms < h->timeout_ms ? (uint32_t)elapsed_ms : h->timeout_ms;
+	uint32_t count = 1;
+
+	if (took_ms > h->interval_ms) {
+		count = (h->uncounted_ms + took_ms) / h->interval_ms;
+		h->uncounted_ms = (h->uncounted_ms + took_ms) % h->interval_ms;
+	}
+	h->misses = count < UINT32_MAX - h->misses ? h->misses + count : UINT32_MAX;
 }
 
 enum qd_heuristic_change qd_score_ended(struct qd_score *score, unsigned index,
 					enum qd_heuristic_end end, uint64_t now_ms)
 {
 	struct qd_heuristic_state *h = &score->heuristic[index];
-	bool was_up = h->up;
+	const bool was_up = h->up, was_below_tko = h->misses < h->tko;
 
 	assert(index < score->count);
 	h->phase = QD_HEUR_IDLE;
 	if (h->next_ms < now_ms)
 		h->next_ms = now_ms;
 	if (end == QD_RUN_OK) {
-		h->misses = 0;
+		h->misses = h->uncounted_ms = 0;
 		h->up = h->proven = true;
 		return was_up ? QD_HEUR_SAME : QD_HEUR_UP;
 	}
-	h->misses += h->misses < UINT32_MAX;
+	misses_count(h, now_ms);
 	if (h->misses < h->tko)
 		return QD_HEUR_MISSED;
 
 	/* A heuristic that a reload has added stays up until it has succeeded once, so that a
 	 * typo in its command does not take the node down. */
 	if (h->up && !h->proven)
-		return h->misses == h->tko ? QD_HEUR_UNPROVEN : QD_HEUR_SAME;
+		return was_below_tko ? QD_HEUR_UNPROVEN : QD_HEUR_SAME;
 	h->up = false;
 	return was_up ? QD_HEUR_DOWN : QD_HEUR_SAME;
 }

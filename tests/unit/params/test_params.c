@@ -228,14 +228,31 @@ TEST(heuristic_slower_than_a_membership_change_is_a_warning, three)
 	config.heuristic[0].interval_ms = 1000;
 	assert_accepted();
 	assert_int_equal(findings.count, 0);
-
-	/* The score now stays sufficient without it, so the master role must move first. */
-	config.heuristic_count = 2;
-	config.heuristic[1] = config.heuristic[0];
-	config.heuristic[1].score = 2;
+	config.heuristic[0].interval_ms = 1600;
 	assert_accepted();
 	assert_int_equal(findings.count, 1);
-	assert_finding(QD_SEV_WARNING, "heuristic p", "7000 ms", "6600", "quorate first");
+	assert_finding(QD_SEV_WARNING, "heuristic p", "6800 ms", "6600", "quorate first");
+}
+
+TEST(timings_in_cluster_conf_extend_the_heuristic_timeout_and_the_settling_time, three)
+{
+	config.heuristic_count = 1;
+	config.heuristic[0] =
+		(struct qd_heuristic){ .program = "p", .score = 1, .interval_ms = 500 };
+	assert_accepted();
+	is(params.heuristic_timeout_ms, 0);
+	is(params.score_stable_ms, 2000);
+
+	config.interval_ms = 200;
+	config.tko = 10;
+	(void)qd_params_resolve(&config, &cs_config, &params, &findings);
+	is(params.heuristic_timeout_ms, 1800);
+	is(params.score_stable_ms, 500 + 1800 + 2 * 200);
+
+	config.corosync_conf_only = true;
+	(void)qd_params_resolve(&config, &cs_config, &params, &findings);
+	is(params.heuristic_timeout_ms, 0);
+	is(params.score_stable_ms, 2000);
 }
 
 /* ---- Ranges ---- */

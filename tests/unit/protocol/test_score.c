@@ -254,6 +254,88 @@ TEST(explicit_heuristic_timeout_is_used, one)
 	}
 }
 
+TEST(late_start_does_not_delay_the_next_run, one)
+{
+	is(qd_score_due(&score, NEXT + 1), 0);
+	is(qd_score_ended(&score, 0, QD_RUN_OK, NEXT + 10), QD_HEUR_UP);
+	is(qd_score_due(&score, NEXT + 2000), 0);
+}
+
+/* ---- Slow runs ---- */
+
+/* The heuristic is up, and has an interval of 2 seconds and a default timeout of 9. */
+static void slow_one_up(uint32_t tko)
+{
+	struct qd_params p = tko_10;
+
+	p.heuristic_timeout_ms = 9000;
+	empty();
+	heuristic(1, 2000, tko);
+	qd_score_init(&score, &config, &p, NEXT);
+	is(run(QD_RUN_OK), QD_HEUR_UP);
+}
+
+static enum qd_heuristic_change run_for(uint32_t took_ms, enum qd_heuristic_end end)
+{
+	const uint64_t now = score.heuristic[0].next_ms;
+
+	is(qd_score_due(&score, now), 0);
+	return qd_score_ended(&score, 0, end, now + took_ms);
+}
+
+TEST(default_timeout_is_at_least_the_interval)
+{
+	const struct qd_params p = { .heuristic_timeout_ms = 9000 };
+
+	is(qd_heuristic_timeout_ms(&(struct qd_heuristic){ .interval_ms = 2000 }, &p), 9000);
+	is(qd_heuristic_timeout_ms(&(struct qd_heuristic){ .interval_ms = 12000 }, &p), 12000);
+}
+
+TEST(hanging_heuristic_is_down_after_one_timeout)
+{
+	slow_one_up(4);
+	is(run_for(8900, QD_RUN_OK), QD_HEUR_SAME);
+	is(run_for(9000, QD_RUN_OVERDUE), QD_HEUR_DOWN);
+}
+
+TEST(delay_of_the_daemon_does_not_count_as_failures, one_up)
+{
+	is(run_for(60000, QD_RUN_OVERDUE), QD_HEUR_MISSED);
+	is(score.heuristic[0].misses, 1);
+}
+
+TEST(fractions_of_an_interval_add_up_until_a_success)
+{
+	slow_one_up(3);
+	is(run_for(3000, QD_RUN_FAILED), QD_HEUR_MISSED);
+	is(run(QD_RUN_OK), QD_HEUR_SAME);
+	is(run_for(3000, QD_RUN_FAILED), QD_HEUR_MISSED);
+	is(score.heuristic[0].misses, 1);
+	is(run_for(3000, QD_RUN_FAILED), QD_HEUR_DOWN);
+}
+
+TEST(slow_failures_bring_a_heuristic_down_within_a_timeout_after_tko_intervals)
+{
+	for (uint32_t tko = 1; tko <= 20; tko++) {
+		for (uint32_t took_ms = 2000; took_ms <= 9000; took_ms += 100) {
+			uint32_t total_ms = took_ms;
+
+			slow_one_up(tko);
+			while (run_for(took_ms, QD_RUN_FAILED) != QD_HEUR_DOWN)
+				total_ms += took_ms;
+			is_between(total_ms, tko * 2000, tko * 2000 + 9000);
+		}
+	}
+}
+
+TEST(unproven_heuristic_that_hangs_is_reported_once)
+{
+	slow_one_up(3);
+	score.heuristic[0].proven = false;
+	is(run_for(9000, QD_RUN_OVERDUE), QD_HEUR_UNPROVEN);
+	is(run_for(9000, QD_RUN_OVERDUE), QD_HEUR_SAME);
+}
+
 /* ---- Reload ---- */
 
 static void program(struct qd_heuristic *h, const char *text)

@@ -64,11 +64,18 @@ recovered_node_gets_the_service() {
 	no_node_harmed
 }
 
+# The heuristic fails at once on pcmk-1, but pcmk-2 looks fit until its run times out.
 common_failure_stops_nothing() {
+	local downgrades
+	downgrades=$(log_count 1 downgrading)
+	node_exec 2 touch /run/hold
 	fails 1
-	fails 2
 	await 60 color_is 1 yellow
+	await 60 log_contains 2 "DOWN - Exceeded timeout"
+	fails 2
+	node_exec 2 rm /run/hold
 	await 60 color_is 2 yellow
+	[ "$(log_count 1 downgrading)" = "$downgrades" ]
 	agent_decides
 	await 90 reports_unfit_host 1
 	service_stayed_on 1
@@ -167,7 +174,7 @@ agent_passes_ocf_tester() {
 	grep -q "passed all tests" "$RIG_ST/ocf-tester.out"
 }
 
-failover_boot token=6000 default_times=1 heuristics="<heuristic program=\"$HEURISTIC\" interval=\"1\" tko=\"1\" timeout=\"60\"/>"
+failover_boot token=6000 default_times=1 heuristics="<heuristic program=\"$HEURISTIC\" interval=\"1\" tko=\"1\" timeout=\"14\"/>"
 health_configure
 client_start
 scenario cold_start_avoids_the_unfit_node

@@ -10,8 +10,8 @@ failover_enter "$@"
 
 # The time limits are long, so that a busy machine does not fail a heuristic.
 owner_heuristics() {
-	echo "<heuristic program=\"qdisk-ping -w 10 $GATEWAY\" score=\"1\" interval=\"1\" timeout=\"30\"/>"
-	echo '<heuristic program="qdisk-owner -w 10 web" score="1" interval="1" tko="1" timeout="30"/>'
+	echo "<heuristic program=\"qdisk-ping -w 5 $GATEWAY\" score=\"1\" interval=\"1\" timeout=\"12\"/>"
+	echo '<heuristic program="qdisk-owner -w 5 web" score="1" interval="1" tko="1" timeout="12"/>'
 }
 
 both_nodes_are_green() {
@@ -28,7 +28,7 @@ owner_of_the_service_becomes_master() {
 	qdiskd_start 1
 	await 120 status_is 2 .master 1
 	await $((3 * RIG_MASTER_S)) agree 1 2
-	log_contains 2 "Heuristic: 'qdisk-owner -w 10 web' DOWN"
+	log_contains 2 "Heuristic: 'qdisk-owner -w 5 web' DOWN"
 	unharmed 1 2 "$since"
 	page_stays_from 1 "$since"
 }
