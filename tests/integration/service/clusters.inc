@@ -1,19 +1,24 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
-# clusters.inc: the three kinds of cluster that the service tests compare. Each has Pacemaker, a web
+# clusters.inc: the kinds of cluster that the service tests compare. Each has Pacemaker, a web
 # server with its own address, and a client that fetches the page 20 times a second.
 #
-#	none   no quorum disk: two_node with a fence delay that favors n1, or a plain majority
-#	add    the same cluster after the real 'qdisk-tool add-disk'
-#	conf   a cluster configured in cluster.conf, as by a former CMAN user, with the
-#	       no-quorum-policy that the manual advises
+#	none       no quorum disk: two_node with a fence delay that favors n1, or a plain majority.
+#	           All timings are the defaults.
+#	add        the same cluster after the real 'qdisk-tool add-disk'
+#	conf       the cluster.conf of qdisk-setup(7), with its router, heuristic and health agent,
+#	           started by 'cman_tool join'. The times of that file are shortened to 30 percent.
+#	none-conf  like none, with the router and the token and consensus timeouts of conf
 #
 # The fence agent is Debian's fence_ipmilan. Each node reaches the simulated BMCs over its only
-# network cable, so a network fault affects fencing. All timings are the defaults. n1 is the master
+# network cable, so a network fault affects fencing. n1 is the master
 # of the quorum disk. A node that has been reset boots, but rejoins the cluster only if the fault
 # arranges that. Corosync uses $TRANSPORT, which is knet or udpu. With LUN=faulty, a test can break
 # each node's path to the quorum disk. A BMC cuts the power two seconds after it has accepted the
 # command, even if the requester has died meanwhile.
+
+# shellcheck source=tests/demo/nodes.inc
+. "$RIG_DIR/../../demo/nodes.inc"
 
 WEB_ADDRESS=$RIG_NET.100
 
@@ -45,11 +50,12 @@ program_wrap() {
 		printf "#!/bin/sh\n%s\nexec %s \"\$@\"\n" "$1" "$path.real" > "$path"; chmod +x "$path"' "$2" "$3"
 }
 
-# nodes_boot COUNT: boot nodes that have our programs installed, with a blank LUN and their BMCs.
+# nodes_boot COUNT [key=value...]: boot nodes that have our programs installed, with a blank LUN and
+# their BMCs.
 nodes_boot() {
 	local n
 	rig_start "$1" token=3000 lag=2 transport="$TRANSPORT" lun="${LUN:-plain}" model=none expected=none \
-		quorum_extra="two_node: $(($1 == 2))"
+		quorum_extra="two_node: $(($1 == 2))" "${@:2}"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's
 	in_switch sh -c 'echo 1 > /proc/sys/net/ipv4/conf/br0/promote_secondaries'
@@ -109,9 +115,41 @@ disk_add() {
 
 # ---- cluster.conf ----
 
-cluster_conf_print() {
+# guide_nodes_boot COUNT: the guide's token timeout of 21 s gives a consensus timeout of 2 s for a
+# pair, and otherwise of 23 s.
+guide_nodes_boot() {
 	local n
-	echo '<cluster name="rig" config_version="1"><totem token="3000" consensus="3600" keyfile="/etc/corosync/authkey"/>'
+	nodes_boot "$1" token=6300 consensus=$(($1 == 2 ? 600 : 6900))
+	router_start
+	for n in $(all_nodes); do node_exec "$n" ip route add default via "$ROUTER" dev eth0; done
+}
+
+# Print the guide's <quorumd>. It is taken from the page, so that the two cannot drift apart.
+guide_stanza() {
+	sed -n '/^  <quorumd/,/^  <\/quorumd>/p' "$RIG_DIR/../../../man/qdisk-setup.7" | sed "
+		s/\"alpha\"/\"rig\"/
+		s/votes=\"1\"/votes=\"$((RIG_N - 1))\"/
+		s/interval=\"1\"/interval=\"0.3\"/
+		s/interval=\"2\"/interval=\"0.6\"/
+		s/192.0.2.254/-w 0.3 $ROUTER/"
+}
+
+# guide_resources SERVICE_NODE: the rule is that of ocf_qdisk_health(7).
+guide_resources() {
+	primitive fence stonith:fence_qdisk monitor=60
+	primitive qdisk-health ocf:qdisk:health monitor=2 | clone health
+	web_service "$1"
+	echo "<rsc_location id='fit' rsc='web'><rule id='unfit' score='-INFINITY' boolean-op='or'>" \
+		"<expression id='unknown' attribute='qdisk-health' operation='not_defined'/>" \
+		"<expression id='red' attribute='qdisk-health' operation='eq' value='red'/>" \
+		"</rule></rsc_location>"
+}
+
+cluster_conf_print() {	# QUORUMD_ELEMENT
+	local n
+	echo '<cluster name="rig" config_version="1">'
+	echo "<totem token='$CONF_TOKEN_MS' consensus='$CONF_CONSENSUS_MS'" \
+		"keyfile='/etc/corosync/authkey'/>"
 	[ "$TRANSPORT" = knet ] || echo "<cman transport='$TRANSPORT'/>"
 	echo '<clusternodes>'
 	for n in $(all_nodes); do
@@ -122,25 +160,31 @@ cluster_conf_print() {
 	for n in $(all_nodes); do
 		echo "<fencedevice name='bmc$n' agent='fence_ipmilan' $(ipmi_parameters "$n" | sed -E "s/=([^ ]*)/='\1'/g")/>"
 	done
-	echo '</fencedevices><quorumd label="rig"/></cluster>'
+	echo "</fencedevices>$1</cluster>"
+}
+
+# node_join NODE: cman_tool starts the daemons through the stand-in for systemctl, so that the rig
+# can stop and observe them. No other program is led to believe that systemd runs.
+node_join() {
+	node_exec "$1" install -m 755 "$RIG_DIR/systemctl_stand_in" /usr/sbin/systemctl
+	node_exec "$1" mkdir -p /run/systemd/system
+	service_start tool "$1" cman_tool join
+	await 180 service_ended tool "$1"
+	[ "$(service_status tool "$1")" = 0 ]
+	node_exec "$1" rm -r /usr/sbin/systemctl /run/systemd/system
 }
 
 cluster_conf() {	# SERVICE_NODE
 	local n
 	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
-	head -c 256 /dev/urandom > "$RIG_ST/authkey"
-	{ primitive fence stonith:fence_qdisk; web_service "$1"; } |
-		pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
+	guide_resources "$1" | pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
 	for n in $(all_nodes); do
-		cluster_conf_print | node_exec "$n" sh -c 'umask 077; cat > /etc/cluster/cluster.conf; rm -f /etc/corosync/corosync.conf'
-		node_exec "$n" install -m 400 "$RIG_ST/authkey" /etc/corosync/authkey
-		node_exec "$n" sh -c 'qdiskd -t > /etc/corosync/corosync.conf'
-		node_spawn "$n" "$RIG_DIR/systemctl_stand_in" restart corosync
+		packages_install "$n"
+		cluster_conf_print "$(guide_stanza)" | cluster_conf_install "$n"
 	done
+	for n in $(all_nodes); do node_join "$n"; done
 	await 90 nodes_quorate "$(all_members)"
 	# shellcheck disable=SC2046	# a list of nodes
-	qdiskd_start $(all_nodes)
-	# shellcheck disable=SC2046
 	pacemaker_start $(all_nodes)
 }
 
@@ -160,8 +204,8 @@ served_by() { [ "$(serving_node)" = "$1" ]; }
 # cluster_make KIND COUNT SERVICE_NODE: return when the client gets the page from that node.
 cluster_make() {
 	local n
-	nodes_boot "$2"
-	"cluster_$1" "$3"
+	if [[ $1 == *conf ]]; then guide_nodes_boot "$2"; else nodes_boot "$2"; fi
+	"cluster_${1%-conf}" "$3"
 	: > "$RIG_ST/page.log"
 	rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"
 	# shellcheck disable=SC2046	# a list of nodes
@@ -169,5 +213,5 @@ cluster_make() {
 	await 180 served_by "$3"
 	# Without stickiness, the services would be down again when a node rejoins.
 	node_exec 1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
-	[ "$1" = none ] || for n in $(all_nodes); do await 90 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
+	[[ $1 == none* ]] || for n in $(all_nodes); do await 90 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
 }

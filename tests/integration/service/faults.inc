@@ -95,6 +95,16 @@ cause_of() {
 	esac
 }
 
+# without_router FAULT TARGET: print the nodes whose ping heuristic the fault may make fail.
+without_router() {
+	case $1 in
+	direct_cable) ;;
+	switch*) all_nodes ;;
+	*cable* | *port*) echo "$2" ;;
+	wrong_ranking) another_node "$2" ;;
+	esac
+}
+
 another_node() { others "$1" | cut -d ' ' -f 1; }
 running_node() { if node_on 1; then echo 1; else echo 2; fi; }
 unreachable() { ! node_exec "$1" ping -q -c 1 -W 1 "$RIG_NET.$2" > /dev/null 2>&1; }
@@ -252,7 +262,7 @@ fault_service_port() { fault_port "$1"; }
 
 gateway_add() {
 	local n
-	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.253" dev eth0; done
+	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.253" dev eth0; done
 }
 
 # The same, and the nodes have a default gateway on that network.
@@ -264,15 +274,18 @@ prepare_cluster_traffic_with_gateway() { gateway_add; }
 fault_cluster_traffic_with_gateway() { fault_cluster_traffic "$1"; }
 
 # A cable that connects the two nodes directly is pulled, so both lose carrier on corosync's link.
-# The client and the BMCs are on the second network. When the service moves, its announcement goes
-# to the dead link, so the client's ARP entries must expire quickly or they decide the downtime.
+# The client, the BMCs and any router are on the second network. When the service moves, its
+# announcement goes to the dead link, so the client's ARP entries must expire quickly or they
+# decide the downtime.
 prepare_direct_cable() {
 	local n
 	second_network
 	in_switch ip ntable change name arp_cache dev br0 base_reachable 500 delay_probe 500 retrans 200
 	for n in $(all_nodes); do
 		node_exec "$n" sh -ec "echo 0 > /proc/sys/net/ipv4/conf/all/arp_ignore
-			ip route add $RIG_NET.253/32 dev eth1"
+			ip route add $RIG_NET.252/30 dev eth1"
+		[ -z "$(node_exec "$n" ip route show default)" ] ||
+			node_exec "$n" ip route replace default via "$ROUTER" dev eth1
 	done
 }
 fault_direct_cable() {
@@ -603,8 +616,8 @@ pings_drop() {
 # That peer can switch the power, and must fence the node.
 prepare_wrong_ranking() {
 	local n
-	in_switch ip addr add "$RIG_NET.254/24" dev br0
-	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.254" dev eth0; done
+	in_switch ip addr replace "$RIG_NET.254/24" dev br0
+	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.254" dev eth0; done
 	prepare_read_only_bmc "$1"
 	# shellcheck disable=SC2016	# expanded inside the node
 	program_wrap "$(another_node "$1")" fence_ipmilan '[ $# != 0 ] || { input=$(cat)
@@ -627,7 +640,7 @@ prepare_cable_with_bridge() {
 	in_switch ip addr add "$RIG_NET.126/24" dev br0
 	for n in $(all_nodes); do bridge_add "$n"; done
 	second_network
-	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.126" dev eth1; done
+	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.126" dev eth1; done
 }
 bridge_add() {
 	node_exec "$1" ip -batch - <<- END
@@ -649,7 +662,7 @@ fault_cable_with_bridge() {
 prepare_cable_with_silent_gateway() {
 	local n
 	second_network
-	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.252" dev eth0; done
+	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.252" dev eth0; done
 }
 fault_cable_with_silent_gateway() { fault_cable "$1" && unreachable "$(another_node "$1")" 252; }
 
@@ -658,7 +671,7 @@ prepare_service_port_with_management_gateway() {
 	local n
 	second_network
 	in_switch ip addr add "$RIG_NET.126/24" dev br0
-	for n in $(all_nodes); do node_exec "$n" ip route add default via "$RIG_NET.126" dev eth1; done
+	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.126" dev eth1; done
 }
 fault_service_port_with_management_gateway() { fault_port "$1" && ! unreachable "$1" 126; }
 

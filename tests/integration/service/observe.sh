@@ -4,7 +4,7 @@
 #
 #	observe.sh KIND CASE
 #
-# KIND is none, add or conf (clusters.inc), and CASE is as in service.sh. The last line is
+# KIND is one of those in clusters.inc, and CASE is as in service.sh. The last line is
 #
 #	result LOST TWICE RESTARTS RESETS UNFENCED DOWNTIME STALLED PREDICTION WHY
 #
@@ -142,9 +142,11 @@ may_report() {
 
 # explanation_check FAULT TARGET: ask a surviving node what happened, and compare its answer.
 explanation_check() {
-	local n entry asked='' witnesses=()
-	# shellcheck disable=SC2086	# three arguments
-	for entry in "${optional_causes[@]}"; do truth_expect $entry; done
+	local n entry words asked='' witnesses=()
+	for entry in "${optional_causes[@]}"; do
+		read -ra words <<< "$entry"
+		truth_expect "${words[@]}"
+	done
 	case $1 in
 	request_without_qdiskd*) interrupted=$(another_node "$2") && truth_expect stop "$interrupted" "$TRUTH_SINCE_MS" ;;
 	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
@@ -168,7 +170,7 @@ explanation_check() {
 }
 
 run() {
-	local kind=$1 fault amount second target home count device since watchers prediction=- why=- n
+	local kind=${1%-conf} fault amount second target home count device since watchers prediction=- why=- n
 	local faulty='' must_die='' must_not_be_fenced='' interrupted='' disk_is_dead='' optional_causes=()
 	local server_pid serving='' failures=0
 	IFS=: read -r fault target home count device <<< "$2"
@@ -179,7 +181,7 @@ run() {
 	TRANSPORT=knet
 	[[ $fault != *_with_udpu ]] || TRANSPORT=udpu
 	[[ $fault != *disk && $fault != *_disk_* ]] || LUN=faulty
-	cluster_make "$kind" "$count" "$home"
+	cluster_make "$1" "$count" "$home"
 	truth_begin
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
 	await 30 served_by "$home"
@@ -191,6 +193,7 @@ run() {
 	watchers+=($!)
 	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
 	since=$(rig_now)
+	[ "$kind" != conf ] || may_report heuristic "$(without_router "$fault" "$target")"
 	# A second fault can remove a node before the first one has had any effect.
 	truth_inject "$(cause_of "$fault")${second:+?}" "$target" "fault_$fault" "$target" "$amount"
 	[ -z "$second" ] || second_fault "$second"

@@ -34,7 +34,8 @@ harm() { sed -n 's/^harm /step /p' "$results/$2.$1.log" | sort; }
 
 is_no_worse() {	# KIND SEQUENCE
 	both_have_results "$1" "$2" || return 1
-	! comm -23 <(harm "$1" "$2") <(harm none "$2") | sed 's/^/# only with the disk: /' | grep .
+	! comm -23 <(harm "$1" "$2") <(harm "$(control_of "$1")" "$2") |
+		sed 's/^/# only with the disk: /' | grep .
 }
 
 case ${1:-all} in

@@ -6,6 +6,9 @@
 
 kinds=${SERVICE_KINDS:-add conf}
 
+# control_of KIND: print the kind of cluster that has the same timeouts, but no quorum disk.
+control_of() { if [ "$1" = conf ]; then echo none-conf; else echo none; fi; }
+
 pick() { picked=${*:RANDOM % $# + 1:1}; }
 
 # Skip the script if it cannot run here, and otherwise create the directory $results.
@@ -22,11 +25,13 @@ runs_prepare() {
 
 # run_missing SCRIPT CASE...
 run_missing() {
-	local case kind
+	local case kind run
 	# shellcheck disable=SC2016	# expanded by the inner shell
 	for case in "${@:2}"; do
-		for kind in none $kinds; do
-			[ -n "$(result "$kind" "$case")" ] || echo "$kind $case"
+		for kind in $kinds; do
+			for run in "$(control_of "$kind")" "$kind"; do
+				[ -n "$(result "$run" "$case")" ] || echo "$run $case"
+			done
 		done
 	done | xargs -r -P "${SERVICE_JOBS:-4}" -L 1 \
 		sh -c '"$0" "$2" "$3" > "$1/$3.$2.log" 2>&1; :' "$1" "$results"
@@ -35,7 +40,7 @@ run_missing() {
 # both_have_results KIND CASE: if not, print the end of the log that has none.
 both_have_results() {
 	local kind
-	for kind in "$1" none; do
+	for kind in "$1" "$(control_of "$1")"; do
 		[ -z "$(result "$kind" "$2")" ] || continue
 		tail -n 60 "$results/$2.$kind.log" | sed 's/^/# /'
 		diag "the run on the cluster '$kind' has no result"

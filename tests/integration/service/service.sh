@@ -102,7 +102,8 @@ describe() {
 # has_results KIND CASE: print the results of both runs, or the end of a log that has none.
 has_results() {
 	both_have_results "$1" "$2" || return 1
-	diag "$2: $1: $(describe "$(result "$1" "$2")"); without a quorum disk: $(describe "$(result none "$2")")"
+	diag "$2: $1: $(describe "$(result "$1" "$2")");" \
+		"without a quorum disk: $(describe "$(result "$(control_of "$1")" "$2")")"
 }
 
 # shortcomings KIND CASE: print each count that is worse than without a quorum disk, and
@@ -110,7 +111,7 @@ has_results() {
 shortcomings() {
 	local ours without i
 	read -ra ours <<< "$(result "$1" "$2")"
-	read -ra without <<< "$(result none "$2")"
+	read -ra without <<< "$(result "$(control_of "$1")" "$2")"
 	case ${ours[0]}:${ours[2]}:${ours[7]} in
 	1:?:survives | 1:?:undisturbed | ?:1:undisturbed | 0:?:fails) echo prediction ;;
 	esac

@@ -4,7 +4,7 @@
 #
 #	work.sh KIND SEQUENCE
 #
-# KIND is none, add or conf (clusters.inc), and SEQUENCE is as in planned.sh. The service begins on
+# KIND is one of those in clusters.inc, and SEQUENCE is as in planned.sh. The service begins on
 # n1. After each step, the script waits until the cluster is at rest. It then prints a line
 # "harm NUMBER STEP WHAT" for each of these:
 #
@@ -100,10 +100,10 @@ harm_print() {
 }
 
 run() {
-	local kind=$1 steps step number=0 since until watcher
+	local kind=${1%-conf} steps step number=0 since until watcher
 	local vacated maintenance=off serving='' failures=0
 	IFS=, read -ra steps <<< "$2"
-	cluster_make "$kind" "${steps[0]}" 1
+	cluster_make "$1" "${steps[0]}" 1
 	# The rig shortens this default, which lets nodes start some seconds apart without fencing.
 	administer crm_attribute --name dc-deadtime --update 20s
 	exec 7< "$RIG_ST/page.log"
