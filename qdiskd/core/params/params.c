@@ -319,14 +319,18 @@ static uint32_t eviction_timeout_ms(const struct resolver *l)
 	return qd_default_eviction_timeout_ms(l->params);
 }
 
-/* CMAN's users expect that a node without the disk is fenced. Other clusters are better off without a
- * limit, because the node's services may not need that storage, and Pacemaker monitors those that do. */
+/* CMAN's users expect that a node without the disk is fenced. With explicit timings that happens at
+ * tko expiry, unless they have set allow_kill="0" to keep unreliable storage from causing reboots.
+ *
+ * Other clusters are better off without a limit, because the node's services may not need that
+ * storage, and Pacemaker monitors those that do. */
 uint32_t path_timeout_from_settings(const struct qd_config *c, const struct timing_settings *s)
 {
+	const bool at_tko_expiry = timings_are_explicit(s) && c->allow_kill != 0;
+
 	if (c->corosync_conf_only)
 		return or_default(s->path_timeout_ms, QD_NEVER);
-	return or_default(s->path_timeout_ms,
-			  timings_are_explicit(s) ? 0 : PATH_TIMEOUT_DEFAULT_MS);
+	return or_default(s->path_timeout_ms, at_tko_expiry ? 0 : PATH_TIMEOUT_DEFAULT_MS);
 }
 
 static uint64_t path_timeout_ms(struct resolver *l)
@@ -544,15 +548,22 @@ static const char *outage_mode_obstacle(const struct qd_params *p)
 	return NULL;
 }
 
+/* In a larger cluster, outage mode makes the last man standing wait for the fencing of all other
+ * nodes. A file with explicit timings therefore keeps CMAN's behavior there. */
+static bool outage_mode_is_default(const struct resolver *l)
+{
+	if (!l->params->fencing || !has_power_fencing(l->config))
+		return false;
+	return l->params->node_count == 2 || !timings_are_explicit(&l->settings);
+}
+
 static void resolve_outage_mode(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
-	const bool by_default =
-		p->fencing && !timings_are_explicit(&l->settings) && has_power_fencing(c);
 
 	p->fence_delay_ms = or_default(c->fence_delay_ms, fence_delay_default_ms(c));
-	if (!or_default(c->outage_mode, by_default))
+	if (!or_default(c->outage_mode, outage_mode_is_default(l)))
 		return;
 	if (!p->fencing)
 		finding_attribute_error(l, "outage_mode",
@@ -592,16 +603,6 @@ static void check_fencing(struct resolver *l)
 			"to enable fencing");
 }
 
-/* Servers can take minutes to boot. CMAN's qdiskd did not wait for them. */
-static void resolve_startup_fence_delay(const struct qd_config *c, struct qd_params *p)
-{
-	const uint32_t five_minutes_ms = 300000;
-	const bool like_cman = !c->corosync_conf_only && !p->outage_mode;
-
-	p->startup_fence_delay_ms =
-		or_default(c->startup_fence_delay_ms, like_cman ? 0 : five_minutes_ms);
-}
-
 /* The HA manager of Proxmox VE fences with the first watchdog, which watchdog-mux holds. */
 static void check_proxmox_fencing(struct resolver *l)
 {
@@ -618,6 +619,9 @@ static void check_proxmox_fencing(struct resolver *l)
 					"cannot share it; remove the setting");
 }
 
+/* Servers can take minutes to boot. */
+#define STARTUP_FENCE_DELAY_DEFAULT_MS 300000u
+
 static void resolve_policy(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
@@ -627,6 +631,8 @@ static void resolve_policy(struct resolver *l)
 	p->heuristic_count = c->heuristic_count;
 	p->waits_for_corosync = !timings_are_explicit(&l->settings);
 	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
+	p->startup_fence_delay_ms =
+		or_default(c->startup_fence_delay_ms, STARTUP_FENCE_DELAY_DEFAULT_MS);
 	resolve_resets(c, p);
 	p->fencing = c->fence != QD_FENCE_OFF;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
@@ -684,7 +690,6 @@ bool resolve_all(struct resolver *l)
 	timing_step(l, resolve_timeouts);
 	resolve_votes(l);
 	resolve_outage_mode(l);
-	resolve_startup_fence_delay(l->config, l->params);
 	resolve_device(l);
 	resolve_master_wins(l);
 	timing_step(l, check_token);

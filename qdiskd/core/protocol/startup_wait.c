@@ -147,12 +147,27 @@ static qd_mask confirmed_nodes(const struct qd_state *s, const struct qd_input *
 	return s->starting.confirmed & ~(s->starting.awaited ? in->fencing.forgotten : 0);
 }
 
+/* Return the peers whose slots were last written by CMAN's qdiskd. They cannot join this corosync
+ * until they have been migrated, which may be long after the services have moved here. */
+static qd_mask cman_nodes(const struct qd_state *s)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, peers(s)) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		if (m->readable && m->block.incarnation && !m->block.has_ext)
+			nodes |= qd_bit(id);
+	}
+	return nodes;
+}
+
 /* Find the absent nodes that must not be fenced yet. A majority spares none, because it would start
  * without a quorum disk too. */
 static void spared_update(struct qd_state *s, const struct qd_input *in)
 {
 	const qd_mask present = present_members(s);
-	const qd_mask absent = peers(s) & ~present & ~confirmed_nodes(s, in);
+	const qd_mask absent = peers(s) & ~present & ~confirmed_nodes(s, in) & ~cman_nodes(s);
 
 	if (!s->params.startup_fence_delay_ms || in->fencing.startup == QD_STARTUP_NOTHING_FENCES)
 		return;

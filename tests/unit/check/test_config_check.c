@@ -83,7 +83,7 @@ static const struct row {
 	{ "token-guide", QD_SEV_INFO, "does not exceed twice heartbeat_timeout (20000 ms)",
 	  "<totem token=\"20000\"/>" NODES("") QUORUMD(WATCHDOG, PING) },
 	{ "node-votes", QD_SEV_WARNING, "node n1 has 2 votes",
-	  TOTEM NODES("votes=\"2\"") QUORUMD(WATCHDOG, PING) },
+	  TOTEM NODES("votes=\"2\"") QUORUMD(WATCHDOG "outage_mode=\"0\"", PING) },
 	{ "parameters", QD_SEV_WARNING, "a master on which it fails takes up to 34000 ms",
 	  TOTEM NODES("")
 		  QUORUMD(WATCHDOG, "<heuristic program=\"true\" interval=\"2\" tko=\"15\"/>") },

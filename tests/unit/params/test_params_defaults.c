@@ -291,9 +291,46 @@ TEST(generated_quorum_section_is_truncated_to_fit_the_buffer, three)
 	assert_int_equal(text[20], 'x');
 }
 
-CASE(cluster_conf_has_a_startup_wait_only_with_outage_mode, two, assert_accepted(),
-     is(params.startup_fence_delay_ms, 0), config.outage_mode = 1, assert_accepted(),
-     is(params.startup_fence_delay_ms, 300000))
+/* Give every node a power fence method, and choose explicit timings. */
+static void resembles_the_guide(void)
+{
+	for (uint32_t i = 0; i < config.node_count; i++)
+		config.node[i].method_count = 1;
+	config.outage_mode = config.path_timeout_ms = QD_UNSET;
+	config.interval_ms = 1000;
+	config.tko = 10;
+	config.token_ms = 21000;
+	cs_config.known = false;
+	assert_accepted();
+}
+
+TEST(pair_with_explicit_timings_keeps_startup_wait_and_outage_mode, two)
+{
+	resembles_the_guide();
+	is(params.startup_fence_delay_ms, 300000);
+	assert_true(params.outage_mode);
+	assert_false(params.wait_for_last);
+}
+
+TEST(larger_cluster_with_explicit_timings_has_startup_wait_but_no_outage_mode, three)
+{
+	resembles_the_guide();
+	is(params.startup_fence_delay_ms, 300000);
+	assert_false(params.outage_mode);
+}
+
+TEST(explicit_timings_tolerate_a_lost_path_only_without_allow_kill, two)
+{
+	resembles_the_guide();
+	is(params.path_timeout_ms, 0);
+	config.allow_kill = 0;
+	assert_accepted();
+	is(params.path_timeout_ms, 150000);
+	config.allow_kill = 1;
+	assert_accepted();
+	is(params.path_timeout_ms, 0);
+}
+
 CASE(corosync_conf_has_a_startup_wait_unless_it_is_turned_off, two,
      config.corosync_conf_only = true, assert_accepted(), is(params.startup_fence_delay_ms, 300000),
      config.startup_fence_delay_ms = 0, assert_accepted(), is(params.startup_fence_delay_ms, 0))

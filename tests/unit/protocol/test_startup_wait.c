@@ -212,6 +212,20 @@ CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTD
      is(awaited(), N1 | N3))
 CASE(confirmation_does_not_accept_the_data, outdated, is_confirmed(1), is(awaited(), N1))
 
+TEST(cman_node_is_not_awaited_but_an_unused_or_corrupt_slot_is, booted)
+{
+	m.s.params.wait_for_last = false;
+	m.s.params.startup_fence_delay_ms = DELAY * INTERVAL;
+	m.heartbeating = m.following = 0;
+	*peer(1) = (struct qd_block){ .node_id = 1, .incarnation = 7 };
+	*peer(3) = (struct qd_block){ .node_id = 3 };
+	cycles(3);
+	is(awaited(), N3);
+	m.slot[0].result = QD_SLOT_CORRUPT;
+	cycle();
+	is(awaited(), N1 | N3);
+}
+
 /* Node 2 is quorate alone. Node 1 has been confirmed to be off, and node 3 has shut down. */
 static void last_node(void)
 {
