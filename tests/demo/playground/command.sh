@@ -7,8 +7,6 @@
 . "$RIG_DIR/faults.sh"
 # shellcheck source=tests/integration/service/clusters.inc
 . "$RIG_DIR/../../integration/service/clusters.inc"
-# shellcheck source=tests/demo/nodes.inc
-. "$RIG_DIR/../../demo/nodes.inc"
 
 help_print() {
 	cat <<-END

@@ -11,8 +11,6 @@
 . "$RIG_DIR/bmc.sh"
 # shellcheck source=tests/integration/service/clusters.inc
 . "$(dirname "$0")/../../integration/service/clusters.inc"
-# shellcheck source=tests/demo/nodes.inc
-. "$(dirname "$0")/../nodes.inc"
 [ -c /dev/fuse ] || { echo "The playground needs /dev/fuse. Run 'modprobe fuse' as root." >&2; exit 1; }
 RIG_LIMIT=0 # no limit
 cluster_enter "$@"
@@ -24,26 +22,15 @@ TRANSPORT=knet LUN=faulty POWER_WAIT=0
 stanza="<quorumd label=\"rig\" path_timeout=\"15\" reboot=\"0\">
 <heuristic program=\"qdisk-ping $ROUTER\" interval=\"1\" tko=\"3\"/></quorumd>"
 
-# The rule is that of ocf_qdisk_health(7).
-resources_print() {
-	primitive fence stonith:fence_qdisk
-	primitive qdisk-health ocf:qdisk:health monitor=2 | clone health
-	web_service 1
-	echo "<rsc_location id='fit' rsc='web'><rule id='unfit' score='-INFINITY' boolean-op='or'>" \
-		"<expression id='unknown' attribute='qdisk-health' operation='not_defined'/>" \
-		"<expression id='red' attribute='qdisk-health' operation='eq' value='red'/></rule></rsc_location>"
-}
-
 pair_start() {
-	local n conf
+	local n
 	nodes_boot 2
 	router_start
 	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
-	resources_print | pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
-	conf=$(cluster_conf_print)
+	guide_resources 1 | pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
 	for n in 1 2; do
 		packages_install $n
-		xmllint --format - <<< "${conf%<quorumd*}$stanza</cluster>" | cluster_conf_install $n
+		cluster_conf_print "$stanza" | xmllint --format - | cluster_conf_install $n
 		node_exec $n install "$here/systemctl.sh" /usr/bin/systemctl
 		ln -s "$here/boot.sh" "$RIG_ST/n$n/boot.local"
 		node_respawn $n 1
