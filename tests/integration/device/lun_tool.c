@@ -8,6 +8,8 @@
  *       Write heartbeats like a running node, until killed.
  *   lun_tool legacy DEVICE NODE
  *       Write one status block without the extension, as CMAN's qdiskd does.
+ *   lun_tool cman-master DEVICE NODE INTERVAL_MS
+ *       Write the heartbeats of a CMAN master that is alone, and its shutdown record on SIGTERM.
  *   lun_tool hold DEVICE
  *       Open the device with O_EXCL, print "held" and wait for a signal.
  *   lun_tool event DEVICE NODE NUMBER TIME NAME ABOUT TEXT AGE
@@ -22,6 +24,7 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -168,6 +171,31 @@ static int write_cman_block(const char *path, uint32_t node_id)
 	return error < 0 ? fail(path, error) : 0;
 }
 
+static int play_cman_master(const char *path, uint32_t node_id, uint32_t interval_ms)
+{
+	const struct qd_device device = open_or_exit(path, DEVICE_WRITE);
+	const struct timespec pause = { .tv_sec = interval_ms / 1000,
+					.tv_nsec = (long)(interval_ms % 1000) * 1000000 };
+	struct qd_block b = block_make(node_id);
+	sigset_t term;
+	int error = 0;
+
+	sigemptyset(&term);
+	sigaddset(&term, SIGTERM);
+	sigprocmask(SIG_BLOCK, &term, NULL);
+	b.state = QD_STATE_MASTER;
+	b.online = b.quorate_set = qd_bit(node_id);
+	while (error >= 0 && b.state == QD_STATE_MASTER) {
+		if (sigtimedwait(&term, NULL, &pause) == SIGTERM) {
+			b.state = QD_STATE_NONE;
+			b.online = b.quorate_set = 0;
+		}
+		b.wall_s++; /* CMAN's heartbeat sequence number */
+		error = block_put(&device, &b);
+	}
+	return error < 0 ? fail(path, error) : 0;
+}
+
 static int hold(const char *path)
 {
 	struct qd_device device = open_or_exit(path, DEVICE_EXCL);
@@ -263,6 +291,9 @@ int main(int argc, char **argv)
 	if (argc == 5 && strcmp(argv[1], "beat") == 0)
 		return write_heartbeats(argv[2], (uint32_t)strtoul(argv[3], NULL, 10),
 					(uint32_t)strtoul(argv[4], NULL, 10));
+	if (argc == 5 && strcmp(argv[1], "cman-master") == 0)
+		return play_cman_master(argv[2], (uint32_t)strtoul(argv[3], NULL, 10),
+					(uint32_t)strtoul(argv[4], NULL, 10));
 	if (argc == 10 && strcmp(argv[1], "event") == 0)
 		return event(argv[2], argv + 3);
 	if (argc == 9 && strcmp(argv[1], "record") == 0)
@@ -278,6 +309,7 @@ int main(int argc, char **argv)
 	}
 	fprintf(stderr,
 		"usage: lun_tool decode DEVICE | beat DEVICE NODE INTERVAL_MS | "
+		"cman-master DEVICE NODE INTERVAL_MS | "
 		"legacy DEVICE NODE | hold DEVICE | event ... | record ... | scan PARTITIONS DEV SYS [LABEL] | id SYS MAJOR MINOR\n");
 	return 2;
 }
