@@ -131,7 +131,7 @@ guide_stanza() {
 		s/votes=\"1\"/votes=\"$((RIG_N - 1))\"/
 		s/interval=\"1\"/interval=\"0.3\"/
 		s/interval=\"2\"/interval=\"0.6\"/
-		s/192.0.2.254/-w 0.3 $ROUTER/"
+		s/192.0.2.254/$ROUTER/"
 }
 
 # guide_resources SERVICE_NODE: the rule is that of ocf_qdisk_health(7).

@@ -42,6 +42,21 @@ expected_failure() {
 	esac
 }
 
+# intended_difference CASE: print the counts in which the guide's cluster.conf may be worse by design,
+# a colon, and the reason. Which of them are worse depends on where the service runs.
+intended_difference() {
+	local tko="a node that has missed tko heartbeats is fenced"
+	case $1 in
+	short_pause,* | short_cable_with_disk,* | lost_disk:*) echo "restarts resets downtime: $tko" ;;
+	power_after_disk_loss:*) echo "lost resets: $tko" ;;
+	request_after_disk_loss:* | request_with_hung_qdiskd:*)
+		echo "restarts resets unfenced downtime: $tko" ;;
+	power_and_disk:*:2:fast) echo "downtime: the survivor waits for its round in the race" ;;
+	power_and_disk:*:3:fast) echo "lost: three nodes have no outage mode" ;;
+	switch:*:3:*) echo "restarts resets downtime: three nodes have no outage mode" ;;
+	esac
+}
+
 # loss_of FAULT: print which prediction of 'qdisk-tool status' covers the fault, or "none:" and the
 # reason. service.sh refuses to run while a fault is missing here.
 loss_of() {

@@ -151,6 +151,11 @@ explanation_check() {
 	request_without_qdiskd*) interrupted=$(another_node "$2") && truth_expect stop "$interrupted" "$TRUTH_SINCE_MS" ;;
 	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
 	esac
+	# At tko expiry, the node with the hung daemon may be fenced before its request has any effect.
+	if [ "$kind:$1" = conf:request_with_hung_qdiskd ] && has_died "$interrupted"; then
+		has_died "$2" || : > "$RIG_ST/faults.json"
+		truth_expect 'stall|unknown' "$interrupted" "$TRUTH_SINCE_MS"
+	fi
 	# A new daemon that has not seen its peer fail fences it for being absent.
 	if [[ $1 == request_without_qdiskd || $1 == power_during_qdiskd_restart ]] &&
 		log_contains "$(another_node "$2")" 'because it stayed absent'; then
