@@ -59,7 +59,9 @@ manual_install() {
 	for page in "$here"/../../../man/*.[1-8]; do
 		install -D -m 644 -t "$RIG_ST/man/man${page##*.}" "$page"
 	done
-	command -v man > /dev/null || ln -s "$(command -v mandoc)" "$RIG_ST/bin/man"
+	# Without man-db, use the viewer of the package mandoc.
+	# shellcheck disable=SC2016	# for the shell of the playground
+	echo 'command -v man > /dev/null || man() { mman "$@"; }' >> "$RIG_ST/bashrc"
 }
 
 echo "Starting two nodes, which takes about half a minute."
