@@ -462,12 +462,13 @@ fault_power_after_disk_loss() {
 	fault_power "$1"
 }
 
-# The disk has failed a while before an administrator has the node fenced.
+# The disk has failed a while before an administrator has the node fenced. With explicit timings, the
+# administrator's node has itself been fenced by then.
 fault_request_after_disk_loss() {
 	disk_dies "$(another_node "$1")"
 	disk_was_hit "$(another_node "$1")"
 	nap 15
-	fault_request "$1"
+	has_died "$(another_node "$1")" || fault_request "$1"
 }
 
 # Every request has taken that many milliseconds for a while when the node loses power.
