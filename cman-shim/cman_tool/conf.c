@@ -123,13 +123,21 @@ static void remark(const struct cman_tool_options *o, const struct cman_tool_con
 		(void)cman_tool_fail("%s", conf->corosync.remark[i]);
 }
 
+/* Return the name or address at which corosync on the other nodes contacts this node. */
+static const char *node_address(const struct qd_config *config, int index)
+{
+	const struct qd_config_node *node = &config->node[index];
+
+	return node->address ? qd_config_text(config, node->address) : node->name;
+}
+
 static bool find_node(const struct cman_tool_options *o, struct cman_tool_conf *conf)
 {
 	char error[CMAN_TOOL_ERROR_LEN];
 	int node = cman_tool_local_node(o, &conf->config, error, sizeof(error));
 
 	if (node >= 0 &&
-	    cman_tool_node_reachable(conf->config.node[node].name, error, sizeof(error))) {
+	    cman_tool_node_reachable(node_address(&conf->config, node), error, sizeof(error))) {
 		conf->node = (uint32_t)node;
 		return true;
 	}

@@ -45,8 +45,8 @@ int cman_tool_local_node(const struct cman_tool_options *o, const struct qd_conf
 			 char *error, size_t error_size);
 
 /**
- * Check that a node name resolves to an address other than loopback, so that other nodes can reach
- * it. May block on name resolution.
+ * Check that a node's name or address resolves to something other than loopback, so that other
+ * nodes can reach it. May block on name resolution.
  *
  * @return false, with CMAN's message in `error`, if it does not
  */

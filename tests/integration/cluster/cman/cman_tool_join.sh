@@ -222,6 +222,18 @@ join_runs_no_program_from_current_directory() {
 	result_is 0 "" ""
 }
 
+# Debian's installer maps the host name to a loopback address.
+join_prefers_the_address_to_the_name() {
+	node_exec 1 sed -i '1i127.0.1.1 n1' /etc/hosts
+	edit 1 "s/nodeid=\"1\"/& address=\"$RIG_NET.1\"/"
+	tool 1 join -P
+	[ "$code" = 0 ]
+	tool_shows 1 "$RIG_NET.1 " nodes -n n1 -F addr
+	tool 1 leave -w
+	result_is 0 "" ""
+	node_exec 1 sed -i 1d /etc/hosts
+}
+
 # If systemd is the init system, cman_tool must start and stop the daemons through it.
 join_and_leave_use_systemd_if_it_is_running() {
 	cat > "$RIG_BUILD/systemctl" <<-'END'
@@ -307,6 +319,7 @@ for name in join_without_a_valid_configuration_changes_nothing join_of_a_node_th
 	version_reload_takes_cluster_conf_into_corosync_and_qdiskd \
 	reload_that_needs_the_other_node_is_reported_as_pending leave_of_all_leaves_nothing \
 	join_does_not_keep_output_pipe_of_caller_open join_runs_no_program_from_current_directory \
+	join_prefers_the_address_to_the_name \
 	join_and_leave_use_systemd_if_it_is_running failed_join_changes_nothing_and_can_be_repeated \
 	ids_beyond_64_join_without_a_quorum_disk; do
 	scenario $name
