@@ -41,22 +41,90 @@ static bool corosync_can_reload(const struct cman_tool_conf *conf)
 	return true;
 }
 
-/* Corosync would drop its links to a member whose ID is no longer listed, and so split the cluster. */
-static bool keeps_members(cman_handle_t handle, const struct qd_config *config)
+/* The nodes of the new configuration, compared with the current membership. */
+struct tally {
+	uint32_t node_votes; /* of all nodes */
+	uint32_t member_votes;
+	bool has_absent_node; /* a node that corosync already knows is not a member */
+};
+
+/*
+ * Refuse a configuration that omits a member, because corosync would drop its links to that node,
+ * and so split the cluster.
+ */
+static bool tally_take(cman_handle_t handle, const struct qd_config *config, struct tally *ret)
 {
 	static cman_node_t node[2 * QD_NODE_MAX]; /* the listed nodes, and former ones */
+	struct tally tally = { 0 };
 	int count;
 
 	if (cman_get_nodes(handle, sizeof(node) / sizeof(node[0]), &count, node) < 0)
 		return !cman_tool_fail_errno("cman_get_nodes failed");
 	for (const cman_node_t *n = node; n < node + count; n++) {
-		if (n->cn_member && n->cn_nodeid != 0 &&
-		    !qd_config_node_of(config, (uint32_t)n->cn_nodeid))
+		const struct qd_config_node *listed =
+			qd_config_node_of(config, (uint32_t)n->cn_nodeid);
+
+		if (listed && n->cn_member)
+			tally.member_votes += listed->votes;
+		else if (listed)
+			tally.has_absent_node = true;
+		else if (n->cn_member && n->cn_nodeid != 0)
 			return !cman_tool_fail(
 				"Not reloading, %s is a member, but its node ID %d is not in cluster.conf; let that node leave first",
 				n->cn_name, n->cn_nodeid);
 	}
+	for (uint32_t i = 0; i < config->node_count; i++)
+		tally.node_votes += config->node[i].votes;
+	*ret = tally;
 	return true;
+}
+
+/* Return the votes that quorum needs with the generated corosync.conf. */
+static uint32_t votes_needed(const struct cman_tool_conf *conf, struct tally tally)
+{
+	const uint32_t expected = conf->config.expected_votes;
+
+	if (conf->has_device)
+		return (tally.node_votes + conf->params.votes) / 2 + 1;
+	if (conf->config.two_node)
+		return 1;
+	return (expected != QD_UNSET ? expected : tally.node_votes) / 2 + 1;
+}
+
+/* An absent node keeps advertising the current quorum; see qdisk-protocol(7), "Quorum mismatch". */
+static bool keeps_disk_votes(cman_handle_t handle, struct tally tally)
+{
+	cman_extra_info_t info;
+
+	if (!cman_tool_info(handle, &info))
+		return !cman_tool_fail_errno("can't get the votes");
+	if (!tally.has_absent_node ||
+	    tally.node_votes - tally.member_votes < (uint32_t)info.ei_quorum)
+		return true;
+	return !cman_tool_fail("Not reloading, the members would lose quorum: the disk does not "
+			       "vote while absent nodes could be quorate with the previous "
+			       "configuration; start the stopped nodes first, with that "
+			       "configuration");
+}
+
+static bool keeps_members_and_quorum(cman_handle_t handle, const struct cman_tool_conf *conf)
+{
+	struct tally tally = { 0 };
+	uint32_t needed, votes;
+
+	if (!tally_take(handle, &conf->config, &tally))
+		return false;
+	needed = votes_needed(conf, tally);
+	if (tally.member_votes >= needed || cman_is_quorate(handle) == 0)
+		return true;
+	votes = tally.member_votes + (conf->has_device ? conf->params.votes : 0);
+	if (votes >= needed)
+		return keeps_disk_votes(handle, tally);
+	return !cman_tool_fail("Not reloading, the members%s would have only %u of the %u votes "
+			       "that quorum needs; start any stopped nodes first, or change the "
+			       "votes in %s",
+			       conf->has_device ? " and the quorum disk" : "", votes, needed,
+			       conf->file);
 }
 
 /* Read the new configuration. Return false, after printing the reason, if it must not be loaded. */
@@ -75,7 +143,7 @@ static bool check(cman_handle_t handle, const struct cman_tool_options *o,
 	if (!ret_conf->previous[0])
 		return !cman_tool_fail(
 			"Not reloading, the previous corosync.conf cannot be read; restore it, or leave and join again");
-	return corosync_can_reload(ret_conf) && keeps_members(handle, &ret_conf->config);
+	return corosync_can_reload(ret_conf) && keeps_members_and_quorum(handle, ret_conf);
 }
 
 /* ---- The change ---- */

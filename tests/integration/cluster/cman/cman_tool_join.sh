@@ -130,13 +130,15 @@ join_options_override_cluster_conf() {
 
 # reload_is_refused SED TEXT: with this mistake in cluster.conf, node 1 must keep its configuration.
 reload_is_refused() {
-	local good generated
+	local good generated version
+	tool 1 version
+	version=$out
 	good=$(< "$RIG_ST/n1/cluster.conf") generated=$(node_exec 1 cksum /etc/corosync/corosync.conf)
 	edit 1 "$1"
 	tool 1 version -r
 	[ "$code" = 1 ]
 	[[ $err == *"$2"* ]]
-	tool_shows 1 "6.2.0 config 1" version
+	tool_shows 1 "$version" version
 	[ "$(node_exec 1 cksum /etc/corosync/corosync.conf)" = "$generated" ]
 	file_replace "$RIG_ST/n1/cluster.conf" <<< "$good"
 }
@@ -191,6 +193,24 @@ reload_that_needs_the_other_node_is_reported_as_pending() {
 	[ "$code" = 0 ]
 	await $((3 * RIG_MASTER_S)) agree 1 2
 	tool_shows 2 "0 " nodes -F id -n other
+}
+
+# Node 1 is alone, and has two of three votes.
+reload_that_would_cost_quorum_is_refused() {
+	local since third="<clusternode name=\"$RIG_NET.3\" nodeid=\"3\"/>"
+	local grow="s|</clusternodes>|$third&|; s/ expected_votes=.3.//"
+	tool 2 leave -w
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1
+	since=$(rig_now)
+	edit 1 's/config_version="3"/config_version="4"/'
+	reload_is_refused "$grow" "the members and the quorum disk would have only 2 of the 3 votes"
+	reload_is_refused "$grow; /<quorumd/s/votes=.1./votes='2'/" "the disk does not vote while"
+	reload_is_refused '/<quorumd/,/<\/quorumd>/d' "the members would have only 1 of the 2 votes"
+	tool 1 version -r
+	[ "$code" = 0 ]
+	never_lost_quorum 1 "$since"
+	tool 2 join -P
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
 }
 
 leave_of_all_leaves_nothing() {
@@ -317,7 +337,8 @@ for name in join_without_a_valid_configuration_changes_nothing join_of_a_node_th
 	join_without_key_explains_how_to_create_it join_as_the_service_script_does join_of_an_active_node_is_refused \
 	join_keeps_the_administrators_file join_options_override_cluster_conf \
 	version_reload_takes_cluster_conf_into_corosync_and_qdiskd \
-	reload_that_needs_the_other_node_is_reported_as_pending leave_of_all_leaves_nothing \
+	reload_that_needs_the_other_node_is_reported_as_pending \
+	reload_that_would_cost_quorum_is_refused leave_of_all_leaves_nothing \
 	join_does_not_keep_output_pipe_of_caller_open join_runs_no_program_from_current_directory \
 	join_prefers_the_address_to_the_name \
 	join_and_leave_use_systemd_if_it_is_running failed_join_changes_nothing_and_can_be_repeated \
