@@ -99,9 +99,10 @@ qdisk-redact_main := qdiskd/tools/redact/main.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
 cman_tool_main := cman-shim/cman_tool/main.c
+qdisk-regenerate_main := cman-shim/cman_tool/regenerate.c
 fence_node_main := cman-shim/fence_node.c
 
-programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-fencer-listener qdisk-setup-helper qdisk-redact mkqdisk ccs_config_validate cman_tool fence_node
+programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-fencer-listener qdisk-setup-helper qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
 scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
@@ -336,7 +337,7 @@ define installed_files
 	$(call put,755,$(addprefix $B/,qdiskd qdisk-tool fence_qdisk mkqdisk ccs_config_validate),$(sbindir))
 	$(foreach p,$(old_programs),$(call put_made,755,$(call relink,$p),$(sbindir)/$p)$(newline))
 	$(call put,755,$B/check_qdisk,$(pluginsdir))
-	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper query-device fencer-listener setup-helper redact),$(libexecdir))
+	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper query-device fencer-listener setup-helper redact regenerate),$(libexecdir))
 	$(call put_texts,755,$(scripts:%=$B/%) qdiskd/packages/qdisk-package-hook,$(libexecdir))
 	$(call put,644,cman-shim/ccs/cluster.rng,$(schemadir))
 	$(call put,644,$B/libcman.so.3.0,$(libdir))
@@ -348,6 +349,7 @@ define installed_files
 	$(call put,644,heuristics/qdisk-common,$(heuristicsdir))
 	$(call put_text,755,heuristics/ocf-health,$(ocfdir)/qdisk/health)
 	$(call put_texts,644,$(wildcard qdiskd/packages/systemd/*.service qdiskd/packages/metrics/qdisk-metrics.*),$(unitdir))
+	$(call put_texts,644,qdiskd/packages/systemd/cman-compat.conf,$(unitdir)/corosync.service.d)
 	$(call put,644,$(addprefix qdiskd/packages/metrics/,qdisk.rules.yml qdisk-board.json),$(datadir)/qdisk/metrics)
 	$(call put_texts,755,qdiskd/packages/events/mail,$(datadir)/qdisk/events)
 	$(call put,644,qdiskd/packages/ansible/qdisk.yml,$(datadir)/qdisk/ansible)

@@ -142,7 +142,9 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %{_mandir}/man8/qdisk*.8*
 
 %files pcs
-%{_unitdir}/corosync*
+%{_unitdir}/corosync-qdevice*
+%dir %{_unitdir}/corosync.service.d
+%{_unitdir}/corosync.service.d/qdisk.conf
 %{_unitdir}/qdisk-pcs.service
 %{_sbindir}/qdisk-pcs
 
@@ -157,6 +159,8 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %{_mandir}/man3/libcman.3*
 
 %files -n cman-compat
+%dir %{_unitdir}/corosync.service.d
+%{_unitdir}/corosync.service.d/cman-compat.conf
 %{_sbindir}/ccs_config_validate
 %{_sbindir}/cman_tool
 %{_sbindir}/fence_node

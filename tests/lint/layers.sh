@@ -50,7 +50,7 @@ qdiskd/tools/change     program    corosync libxml
 qdiskd/tools/redact     program    libxml
 mkqdisk                 program
 cman-shim/libcman       program    corosync
-cman-shim/cman_tool     program
+cman-shim/cman_tool     program    zlib.h
 cman-shim/ccs           program
 cman-shim               program
 '

@@ -31,7 +31,7 @@ installs_only_below_the_prefix() {
 }
 units_name_installed_programs() {
 	local programs program
-	programs=$(grep -rhoP '^Exec\w+=-?\K\S*qdisk\S*' "$prefix/lib/systemd/system") || return 1
+	programs=$(grep -rhoP '^Exec\w+=[-+]*\K\S*qdisk\S*' "$prefix/lib/systemd/system") || return 1
 	for program in $programs; do
 		[[ $program = "$prefix"/* && -x $program ]] || { diag "$program"; return 1; }
 	done

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/*
+ * qdisk-regenerate: brings a corosync.conf that cman_tool has written up to date with cluster.conf.
+ * systemd runs it before corosync, so that corosync and qdiskd start with the same configuration.
+ * See cman_tool(8), "Starting at boot".
+ */
+#include "conf.h"
+
+#include <spawn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "io/system/file.h"
+
+#define CANDIDATE COROSYNC_CONF ".candidate"
+
+/* The time limit ends a hung name lookup long before systemd would give up on corosync's start. */
+static bool candidate_passes(void)
+{
+	const char *const file = CANDIDATE;
+	const char *const argv[] = { "timeout", "-vsKILL", "30", "corosync", "-tc", file, NULL };
+	int status;
+	pid_t pid;
+
+	return posix_spawnp(&pid, argv[0], NULL, NULL, (char *const *)argv, environ) == 0 &&
+	       waitpid(pid, &status, 0) == pid && status == 0;
+}
+
+/* Only corosync can find some mistakes, such as a misspelled node name or a damaged key. */
+static bool corosync_accepts(const struct corosync_conf *conf)
+{
+	const int error = file_replace(CANDIDATE, 0600, FILE_NO_SYNC, conf->text, conf->length);
+	bool passes;
+
+	if (error)
+		return !cman_tool_fail(CANDIDATE ": %s", strerror(-error));
+	passes = candidate_passes();
+	(void)unlink(CANDIDATE); /* the next run would overwrite it */
+	return passes || !cman_tool_fail("'corosync -t' has not accepted the new configuration");
+}
+
+static bool regenerate(const struct cman_tool_origin *origin)
+{
+	static struct cman_tool_conf conf; /* large */
+	const struct cman_tool_options options = { .check = CHECK_FAIL };
+
+	if (!cman_tool_conf_translate(&options, origin->file, &conf))
+		return false;
+	if (conf.checksum == origin->checksum)
+		return true;
+	if (!cman_tool_conf_prepare(&conf) || !corosync_accepts(&conf.corosync) ||
+	    !cman_tool_conf_install(&options, &conf))
+		return false;
+	(void)cman_tool_fail("regenerated " COROSYNC_CONF " from version %u of %s, "
+			     "without any options of 'cman_tool join'",
+			     conf.config.config_version, origin->file);
+	return true;
+}
+
+int main(void)
+{
+	struct cman_tool_origin origin;
+
+	(void)dup2(STDOUT_FILENO, STDERR_FILENO); /* corosync.service discards standard error */
+	if (!cman_tool_conf_origin(&origin) || regenerate(&origin))
+		return EXIT_SUCCESS;
+	return cman_tool_fail("%s was not applied, so corosync starts with its previous "
+			      "configuration; correct the error above, and run "
+			      "'cman_tool version -r'",
+			      origin.file);
+}
