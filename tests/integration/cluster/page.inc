@@ -85,6 +85,7 @@ page_run_command() {
 		qdiskd_start "$1"
 		;;
 	'systemctl disable --now pacemaker qdiskd corosync') pacemaker_stop "$1" && qdiskd_stop "$1" && corosync_stop "$1" ;;
+	'systemctl stop pacemaker corosync') ! node_exec "$1" pgrep -x corosync ;; # no sample runs
 	'systemctl enable --now corosync qdiskd pacemaker') corosync_start "$1" && qdiskd_start "$1" && pacemaker_start "$1" ;;
 	'scp -rp n1:/etc/'*) node_exec 1 tar -c "${2:12:-5}" 2> /dev/null | node_exec "$1" tar -x -C / ;;
 	'systemctl status qdiskd' | 'journalctl -u qdiskd'*) tail -n 5 "$RIG_ST/n$1/qdiskd.out" ;;

@@ -22,6 +22,24 @@ quorum_losses() {
 	for n; do machine "$n" journalctl -b -u corosync | grep -c 'non-primary component'; done
 }
 
+# etc_copy DIRECTORY N: do what "scp -rp n1:/etc/DIRECTORY /etc" would do on machine N.
+etc_copy() { machine 1 tar -C /etc -c "$1" | machine "$2" tar -C /etc -x; }
+
+# prompts_follow: run the commands on standard input, which have the prompt "all#" for the pair or
+# one such as "n2#".
+prompts_follow() {
+	local prompt command n
+	while read -r prompt command; do
+		prompt=${prompt/all/1 2}
+		for n in ${prompt//[n#]/}; do
+			case $command in
+			'scp -rp n1:/etc/'*) etc_copy "${command:16:-5}" "$n" ;;
+			*) on "$n" "echo yes | ${command/mapper\//}" ;;
+			esac || return 1
+		done
+	done
+}
+
 # pcsd_prepare N: let pcs reach this machine, and let the machine resolve the names of all nodes.
 pcsd_prepare() {
 	machine "$1" sh -ec '{ echo 127.0.0.1 localhost; seq 4 | sed "s/.*/192.0.2.& n&/"; } > /etc/hosts

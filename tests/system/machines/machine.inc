@@ -7,7 +7,7 @@
 # reboot(2) affects only that machine. The quorum disk is a loop device of the host.
 
 # root_make RELEASE DIR: create a root file system with systemd, corosync and the dependencies of
-# the qdisk packages.
+# the qdisk packages. Like a user's new machine, it runs Debian's sample cluster.
 root_make() {
 	local unit libaio=libaio1t64
 	[ "$1" != bookworm ] || libaio=libaio1
@@ -20,7 +20,6 @@ root_make() {
 		ln -sf /dev/null "$2/etc/systemd/system/$unit.service"
 	done
 	ln -sf /dev/null "$2/etc/systemd/system/getty.target"
-	rm -f "$2"/etc/systemd/system/multi-user.target.wants/{corosync,pacemaker}.service
 }
 
 # root_keep RELEASE: cache that root file system in build/machines. Rebuild it if root_make changes.
@@ -89,6 +88,12 @@ spare_disk_add() {
 	mkdir "$M/dev" && truncate -s 8M "$M/spare.img" && M_SPARE=$(losetup --find --show "$M/spare.img") &&
 		cp -a "$M_SPARE" "$M/dev" && ln -s "${M_SPARE##*/}" "$M/dev/spare"
 }
+# heartbeat_network_add: give each machine N a second adapter, with the address 198.51.100.N and the
+# switch port heartbeatN. The first network gets a default router. Call this before they boot.
+heartbeat_network_add() {
+	in_switch ip link add heartbeat up type bridge &&
+		in_switch ip addr add 192.0.2.254/24 dev br0 && : > "$M/heartbeat"
+}
 in_switch() { nsenter -t "$M_SWITCH" -n -- "$@"; }
 
 machines_end() {
@@ -153,6 +158,10 @@ machine_run() {
 		init=${init%% *}
 		in_switch ip link add "port$n" type veth peer name eth0 netns "$init"
 		in_switch ip link set "port$n" master br0 up
+		if [ -e "$M/heartbeat" ]; then
+			in_switch ip link add "heartbeat$n" type veth peer name eth1 netns "$init"
+			in_switch ip link set "heartbeat$n" master heartbeat up
+		fi
 		echo "$init" > "$d/pid"
 		cat "$d/boot_id" > "$d/boot"
 		: > "$d/plugged"
@@ -160,6 +169,7 @@ machine_run() {
 		wait "$outer" || status=$?
 		rm -f "$d/pid"
 		in_switch ip link del "port$n" 2> /dev/null
+		in_switch ip link del "heartbeat$n" 2> /dev/null
 		[[ $status = 129 && ! -e $d/off ]] || return # reboot(2) in a PID namespace reports a restart as SIGHUP
 	done
 }
@@ -194,6 +204,11 @@ machine_boots() {
 	ip link set lo up
 	ip addr add "192.0.2.$1/24" dev eth0
 	ip link set eth0 up
+	if [ -e "$2/heartbeat" ]; then
+		ip addr add "198.51.100.$1/24" dev eth1
+		ip link set eth1 up
+		ip route add default via 192.0.2.254
+	fi
 	hostname "n$1"
 	cd "$root" && mkdir -p .host && pivot_root . .host || exit 1
 	# systemd makes all mounts shared only on a real host. Otherwise a service with its own mount
@@ -250,6 +265,12 @@ machines_or_skip() {
 	[ -d "$debs" ] || why="no packages for $release, see tests/system/machines/build.sh"
 	[ $# = 0 ] || [ -n "$why" ] || root_add "$root" "$@" || why="packages cannot be installed: $root.$1/log"
 	[ -z "$why" ] || { echo "1..0 # SKIP $why"; exit 0; }
+}
+
+# sample_remove N: remove Debian's sample cluster from a machine that has no pcs.
+sample_remove() {
+	machine "$1" sh -ec 'systemctl disable --quiet --now pacemaker corosync
+		rm -f /var/lib/pacemaker/cib/*'
 }
 
 quorate() { machine "$1" corosync-quorumtool -s 2> /dev/null | grep -q '^Quorate: *Yes'; }

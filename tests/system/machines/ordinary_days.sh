@@ -53,6 +53,7 @@ disabled_and_not_started() {
 configure() {
 	local n
 	for n in 1 2; do
+		sample_remove "$n" || return 1
 		machine "$n" sh -c 'printf "127.0.0.1 localhost\n192.0.2.1 n1\n192.0.2.2 n2\n" > /etc/hosts
 			cat > /etc/cluster/cluster.conf' <<-'END'
 			<cluster name="alpha" config_version="1">

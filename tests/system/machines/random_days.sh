@@ -40,10 +40,17 @@ eval "$(declare -f machine_off | sed '1s/machine_off/power_off/')"
 machine_off() { power_off "$1" && echo "$("$rig/mono") n$1 dead power" >> "$M/samples"; }
 installed() {	# N
 	local at=$M/n$1/upper unit
-	mkdir -p "$at/etc/systemd/system/multi-user.target.wants"
+	mkdir -p "$at/etc/systemd/system/corosync.service.wants"
 	install -D -t "$at/root" "$rig/sampler"
-	printf '[Unit]\nBefore=corosync.service\n[Service]\nExecStart=/root/sampler %s /root/samples\n' "$1" > "$at/etc/systemd/system/sampler.service"
-	ln -s ../sampler.service "$at/etc/systemd/system/multi-user.target.wants/"
+	# The quorum of Debian's sample cluster must not count as a split brain.
+	cat > "$at/etc/systemd/system/sampler.service" <<-END
+		[Unit]
+		Before=corosync.service
+		[Service]
+		ExecCondition=grep -q "cluster_name: alpha" $conf
+		ExecStart=/root/sampler $1 /root/samples
+	END
+	ln -s ../sampler.service "$at/etc/systemd/system/corosync.service.wants/"
 	# corosync spins while it waits for a vote, and the machines share the host's CPUs.
 	printf '[Service]\nRestrictRealtime=yes\n' | install -D -m 644 /dev/stdin "$at/etc/systemd/system/corosync.service.d/test.conf"
 	for unit in logd ssh; do ln -s /dev/null "$at/etc/systemd/system/$unit.service"; done # not needed, and slow to start

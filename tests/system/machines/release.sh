@@ -143,16 +143,9 @@ votes_are_as_in_the_readme() {
 }
 
 readme_creates_cluster_from_cluster_conf() {
-	local n prompt command nodes
-	for n in 1 2; do
-		pcsd_prepare $n && readme ' *<' | machine $n tee /etc/cluster/cluster.conf || return 1
-	done
-	while read -r prompt command; do
-		nodes=1
-		[ "$prompt" != 'all#' ] || nodes='1 2'
-		for n in $nodes; do machine "$n" sh -ec "${command/mapper\//}" <<< yes || return 1; done
-	done < <(readme '(all|n1)# ')
-	await votes_are_as_in_the_readme
+	pcsd_prepare 1 && pcsd_prepare 2 &&
+		readme ' *<' | machine 1 tee /etc/cluster/cluster.conf &&
+		readme '(all|n[12])# ' | prompts_follow && await votes_are_as_in_the_readme
 }
 
 cluster_conf_is_removed() {

@@ -46,7 +46,7 @@ installed() {
 	cp "$tools"/src/build/deb/qdisk_*.deb "$clean/root/" && umount -R "$tools" &&
 		inside "$clean" 'apt-get install -y --no-install-recommends /root/qdisk_*.deb' && machines_begin "$clean" || return 1
 	trap end EXIT
-	machine_on 1
+	machine_on 1 && sample_remove 1
 }
 # Start a two-node cluster whose second node never appears, so quorum depends on the quorum disk
 # vote.
@@ -94,8 +94,8 @@ refused() {
 	! machine 1 dpkg -r qdisk && grep -q 'systemctl stop qdiskd' "$at/log" && [ "$(daemon)" = "$before" ] && votes
 }
 
-# The unit stands in for Pacemaker's, which this machine does not have, and has its dependencies on
-# corosync. The node's <unfence> device fails until the file /run/data-disk exists.
+# The unit stands in for Pacemaker's, and has its dependencies on corosync.
+# The node's <unfence> device fails until the file /run/data-disk exists.
 unfencing_configure() {
 	machine 1 sh -es <<-'END'
 		printf '#!/bin/sh\ntest -e /run/data-disk\n' > /usr/sbin/fence_late

@@ -106,11 +106,12 @@ network_configure() {
 	rm -f "$debian"/etc/{hostname,resolv.conf}
 }
 
-# Remove what only slows down the boot of an emulated machine. A test that needs NFS, DLM or
-# multipath enables that service itself.
+# Remove what only slows down the boot of an emulated machine. A test that needs the cluster,
+# NFS, DLM or multipath enables that service itself.
 debian_trim() {
 	local units=$debian/etc/systemd/system unit
 	rm -f "$units"/timers.target.wants/* "$units"/*.wants/multipathd.socket \
+		"$units"/*.wants/{corosync,pacemaker}.service \
 		"$units"/*.wants/{dlm,logd,multipathd,nfs-server,nfs-blkmap,rpcbind}.service
 	for unit in systemd-{logind,binfmt,sysusers,pstore,update-utmp,update-utmp-runlevel} modprobe@{drm,efi_pstore,fuse,loop}; do
 		ln -sf /dev/null "$units/$unit.service"

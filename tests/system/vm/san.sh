@@ -223,6 +223,7 @@ begin() {
 	done
 	losetup -d "$M_LUN" && lun_on && vm_begin && target_on &&
 		power_agent 2 secret && mkdir -p "$M/n2/upper/var/log/cluster" && make -s install DESTDIR="$M/n2/upper" > "$M/make" 2>&1 && machine_on 2 &&
+		sample_remove 2 &&
 		node_configure 2 's/ watchdog=.*"//' && await in_vm true && node_configure 1 '' && multipath_configure
 }
 image debian
