@@ -4,6 +4,7 @@
 # Follows "A CLUSTER FROM CLUSTER.CONF" in qdisk-setup(7) on fresh Debian machines. A client of the web
 # server then judges the four classic uses of a quorum disk: no fence race and no fence loop, the owner
 # of the service wins, only fit nodes get the service, and last man standing. Needs root. Prints TAP.
+# Corosync has its own network. The client, the router and the BMCs are on the other one.
 #
 # Environment: RELEASE  Debian release (default trixie); run build.sh for it first
 set -u -o pipefail
@@ -23,14 +24,12 @@ conf=/etc/cluster/cluster.conf
 
 # ---- The guide ----
 
-configuration_copy() { machine 1 tar -C /etc -c cluster | machine "$1" tar -C /etc -x; }
-
 all_nodes() { echo 1 2; }
 node_on() { [ -e "$M/n$1/pid" ]; }
 page_run_command() {
 	local command=${2/mapper\/quorum/quorum}
 	case $command in
-	'scp -rp n1:/etc/cluster /etc') configuration_copy "$1" ;;
+	'scp -rp n1:/etc/cluster /etc') etc_copy cluster "$1" ;;
 	*) machine "$1" timeout 300 sh -c "${command/mapper\/data/spare}" <<< yes ;;
 	esac
 }
@@ -41,7 +40,7 @@ node_install() {
 	power_agent "$1" secret
 	cp "$debs"/{qdisk,cman-compat,libcman3}_*.deb "$M/n$1/upper/root/" && machine_on "$1" &&
 		on "$1" 'dpkg -i /root/*.deb > /dev/null; systemctl disable --now pcsd pcsd-ruby 2> /dev/null
-			{ echo 127.0.0.1 localhost; seq 3 | sed "s/.*/192.0.2.& n&/"; } > /etc/hosts'
+			{ echo 127.0.0.1 localhost; seq 3 | sed "s/.*/198.51.100.& n&/"; } > /etc/hosts'
 }
 
 # ---- The client, which is also the router ----
@@ -70,7 +69,7 @@ served_for() { served_until "$1" time_has_come $((SECONDS + $2)); }
 # ---- The state of the nodes ----
 
 is_off() { [ ! -e "$M/n$1/power" ]; }
-has_rebooted() { [ "$(< "$M/n$1/boot")" != "$2" ] && has_booted "$1"; } 2> /dev/null
+has_no_carrier() { [ "$(machine "$1" cat "/sys/class/net/$2/carrier")" = 0 ]; }
 shows() { machine "$1" cman_tool status 2> /dev/null | grep -- "$2" > /dev/null; }
 has_color() { machine "$1" attrd_updater -Q -n qdisk-health 2> /dev/null | grep "value=\"$2\"" > /dev/null; }
 is_safe() { [ "$(machine "$1" qdisk-tool status --get safe 2> /dev/null)" = true ]; }
@@ -116,13 +115,13 @@ leave_is_refused_while_pacemaker_runs() {
 	! on 2 'cman_tool leave' && output_has 'Pacemaker is running' && shows 2 '^Total votes: 2$' && served_by 2
 }
 
-# n2 is the master, and would win if the service did not count. Both nodes can reach the BMCs.
+# n2 is the master, and would win if the service did not count. Both nodes can reach the BMCs,
+# but only n2 keeps the carrier of its heartbeat link.
 owner_wins_a_partition_without_a_fence_race() {
-	local n
 	machine_on 1 && is_whole 1 2 && await served_by 1 && await owner_is_known 1 && await owner_is_known 2 &&
 		[ "$(machine 1 qdisk-tool status --get master)" = 2 ] || return 1
-	for n in 1 2; do machine $n ip route add default via 192.0.2.254 || return 1; done
-	machine 1 ip route add blackhole 192.0.2.2 && served_until 1 is_off 2 && served_for 1 5 && fencings_are 2
+	in_switch ip link set heartbeat1 down && await has_no_carrier 1 eth1 &&
+		served_until 1 is_off 2 && served_for 1 5 && fencings_are 2
 }
 owner_is_known() { [ "$(machine "$1" qdisk-tool status --get pacemaker.serving)" = 1 ]; }
 
@@ -130,23 +129,18 @@ owner_is_known() { [ "$(machine "$1" qdisk-tool status --get pacemaker.serving)"
 loser_boots_without_a_fence_loop() {
 	machine_on 2 && served_for 1 90 && shows 2 'Activity blocked' && fencings_are 2 &&
 		machine 2 systemctl -q is-active pacemaker &&
-		machine 1 ip route del blackhole 192.0.2.2 && is_whole 1 2 && fencings_are 2
+		in_switch ip link set heartbeat1 up && is_whole 1 2 && fencings_are 2
 }
 
+# n1 loses its client cable. The service must move without a reboot or a fencing.
 only_the_fit_node_gets_the_service() {
-	local boot fit_boot
-	boot=$(< "$M/n1/boot") fit_boot=$(< "$M/n2/boot")
-	in_switch ip route add blackhole 192.0.2.1 && await is_back 1 "$boot" && await served_by 2 &&
-		await is_back 1 "$boot" || return 1
-	boot=$(< "$M/n1/boot")
-	served_until 2 has_color 1 red && served_for 2 45 || return 1
-	in_switch ip route del blackhole 192.0.2.1 && await served_by 1 &&
-		[ "$(cat "$M"/n[12]/boot | xargs)" = "$boot $fit_boot" ]
-}
-# The fence device of these machines only turns them off.
-is_back() {
-	if is_off "$1"; then machine_on "$1"; fi
-	has_rebooted "$@"
+	local boots begun=$SECONDS
+	boots=$(cat "$M"/n[12]/boot)
+	in_switch ip link set port1 down && await has_no_carrier 1 eth0 && await served_by 2 ||
+		return 1
+	diag "the client has waited for $((SECONDS - begun)) s"
+	has_color 1 red && served_for 2 45 && in_switch ip link set port1 up && await served_by 1 &&
+		[ "$(cat "$M"/n[12]/boot)" = "$boots" ] && fencings_are 2
 }
 
 cluster_leaves_and_joins_with_a_third_node() {
@@ -157,7 +151,7 @@ cluster_leaves_and_joins_with_a_third_node() {
 		s|</fencedevices>|<fencedevice name="bmc3" agent="fence_ipmilan" ip="192.0.2.13" password="secret"/>&|
 		s|votes="1"|votes="2"|' $conf
 	node_install 3 && on 3 'pcs cluster destroy; systemctl disable --now apache2' &&
-		configuration_copy 2 && configuration_copy 3 || return 1
+		etc_copy cluster 2 && etc_copy cluster 3 || return 1
 	for n in 1 2 3; do on $n 'cman_tool join' || return 1; done
 	for n in 1 2 3; do on $n 'systemctl start pacemaker' || return 1; done
 	is_whole 1 2 3 && await served_by 1
@@ -178,7 +172,7 @@ state_show() {
 	done
 }
 
-machines_begin "$root.web/upper:$root" && spare_disk_add && in_switch ip addr add 192.0.2.254/24 dev br0 || exit 99
+machines_begin "$root.web/upper:$root" && spare_disk_add && heartbeat_network_add || exit 99
 power_switch &
 trap 'kill '$!'; machines_end' EXIT
 await_pause=1
