@@ -217,7 +217,7 @@ traces: $T/sim
 define on_debian
 	$(Q)tests/lib/tools/packages.sh --machines
 	$(Q)$(as_root) tests/system/machines/build.sh $(1)
-	$(Q)$(as_root) RELEASE=$(1) TESTS_TELL=1 $(run) -t 3600 -j 2 $(addprefix tests/system/machines/,sbd.sh cluster_conf.sh managed_cluster.sh changes.sh other_tools.sh ordinary_days.sh proxmox.sh)
+	$(Q)$(as_root) RELEASE=$(1) TESTS_TELL=1 $(run) -t 3600 -j 2 $(addprefix tests/system/machines/,sbd.sh cluster_conf.sh boot.sh managed_cluster.sh changes.sh other_tools.sh ordinary_days.sh proxmox.sh)
 endef
 .PHONY: check-debian13
 check-debian13:
