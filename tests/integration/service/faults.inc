@@ -116,7 +116,6 @@ without_router() {
 	direct_cable) ;;
 	switch*) all_nodes ;;
 	*cable* | *port*) echo "$2" ;;
-	wrong_ranking) another_node "$2" ;;
 	esac
 }
 
@@ -629,11 +628,12 @@ pings_drop() {
 
 # The node loses its peer and the client, and may read the BMCs but not switch the power. It still
 # wins the ranking, because all probes of its peer fail: pings, and the fence agent's status query.
-# That peer can switch the power, and must fence the node.
+# That peer can switch the power, and must fence the node. It passes any heuristic, because
+# a node that the administrator's own test calls unfit is not meant to take over.
 prepare_wrong_ranking() {
 	local n
-	in_switch ip addr replace "$RIG_NET.254/24" dev br0
-	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.254" dev eth0; done
+	in_switch ip addr add "$RIG_NET.251/24" dev br0
+	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.251" dev eth0; done
 	prepare_read_only_bmc "$1"
 	# shellcheck disable=SC2016	# expanded inside the node
 	program_wrap "$(another_node "$1")" fence_ipmilan '[ $# != 0 ] || { input=$(cat)
@@ -642,8 +642,8 @@ prepare_wrong_ranking() {
 fault_wrong_ranking() {
 	faulty+=" $1" must_die=$1
 	may_report unknown "$1"	# Pacemaker fences it long after the partition, without telling qdiskd
-	pings_drop "ip saddr $RIG_NET.$(another_node "$1")"
-	unreachable "$(another_node "$1")" 254
+	pings_drop "ip saddr $RIG_NET.$(another_node "$1") ip daddr != $ROUTER"
+	unreachable "$(another_node "$1")" 251
 	path_cut "$1" 253
 	fault_cluster_traffic "$1"
 	! has_disk || await 60 nodes_quorate "$1"
