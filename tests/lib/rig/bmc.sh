@@ -73,10 +73,10 @@ bmc_start() {
 		bmc_configure "$at" "$n" "$(bmc_address "$n")" "$RIG_DIR/bmc.sh chassis $n"
 		rig_spawn nsenter -t "$RIG_SWITCH" -n -- ipmi_sim -n -c "$at/lan.conf" -f "$at/commands" -s "$at/state"
 	done
-	for n; do await 30 bmc_answers "$n" || return 1; done
+	for n; do await 90 bmc_answers "$n" || return 1; done
 }
 
 bmc_answers() {
-	in_switch timeout 3 ipmitool -I lanplus -C 3 -H "$(bmc_address "$1")" -U fence -P secret \
+	in_switch timeout 20 ipmitool -I lanplus -C 3 -H "$(bmc_address "$1")" -U fence -P secret \
 		chassis power status > /dev/null 2>&1
 }
