@@ -7,6 +7,7 @@
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/random.h>
 #include <sys/timerfd.h>
 #include <time.h>
@@ -35,6 +36,7 @@
 #include "self_fence.h"
 #include "status_snapshot.h"
 #include "status_thread.h"
+#include "io/system/clock.h"
 #include "io/system/file.h"
 #include "io/system/log.h"
 #include "io/system/privileges.h"
@@ -276,6 +278,25 @@ static uint8_t start_reason(bool booted)
 	return access(HAS_LOGGED_FILE, F_OK) == 0 ? QD_STARTED_AGAIN : 0;
 }
 
+#define QUORUM_POLL_MS	   2
+#define QUORUM_WAIT_MAX_MS 1000u
+
+/* Give corosync up to one interval to report its quorum before the first block is written.
+ *
+ * That block would otherwise repeat the quorum in the slot. If nodes have been added since, the
+ * peers would take it for a quorum mismatch, and withdraw their votes. */
+static void corosync_quorum_await(struct daemon *d)
+{
+	const uint64_t end_ms =
+		daemon_now_ms() + MIN(d->params.timings.interval_ms, QUORUM_WAIT_MAX_MS);
+	struct qd_corosync state = { 0 };
+
+	while (!state.quorum && daemon_now_ms() < end_ms) {
+		clock_pause(QUORUM_POLL_MS);
+		cs_get_state(d->cs, daemon_now_ms(), &state);
+	}
+}
+
 int engine_ops_open(struct daemon *d)
 {
 	_Atomic uint64_t *guard = NULL, *startup = NULL; /* mapped until the process ends */
@@ -290,6 +311,7 @@ int engine_ops_open(struct daemon *d)
 		rc = parts_watch(d);
 	if (rc != 0)
 		return rc;
+	corosync_quorum_await(d);
 	d->engine_ops.table = (struct qd_engine_ops){
 		.ctx = d,
 		.clock = op_clock,

@@ -35,19 +35,34 @@ succeeds_on() {
 
 waits() { node_blocked "$1" "$1" && status_is "$1" .vote.reason startup-wait; }
 
-pair_starts() {
+join_as_pair() {	# NODES
 	file_write 1 2
-	succeeds_on "1 2" join -P
+	succeeds_on "$1" join -P
 	await 120 agree 1 2
 }
+
+pair_starts() { join_as_pair "1 2"; }
 
 first_node_waits_for_its_stopped_peer() {
 	succeeds_on "2 1" -w leave
 	succeeds_on 1 join -P
 	await 90 waits 1
-	succeeds_on 2 join -P
-	await 120 agree 1 2
+	join_as_pair 2
 	no_node_fenced 0
+}
+
+# The split makes n1 read the first blocks of n2 before that node is a member.
+peer_that_starts_with_more_nodes_costs_no_quorum() {
+	succeeds_on 2 -w leave
+	await 60 agree 1
+	file_write 1 3
+	rig_split 1 2
+	succeeds_on 2 join -P
+	await 90 waits 2
+	succeeds_on 2 -w leave
+	rig_heal
+	join_as_pair 2
+	unharmed 1 "$since"
 }
 
 stalled_path_is_tolerated_without_allow_kill() {
@@ -93,6 +108,7 @@ router_start
 for n in 1 2 3; do packages_install $n; done
 scenario pair_starts
 scenario first_node_waits_for_its_stopped_peer
+scenario peer_that_starts_with_more_nodes_costs_no_quorum
 scenario stalled_path_is_tolerated_without_allow_kill
 scenario pair_grows_to_three_nodes
 scenario three_nodes_shrink_to_a_pair
