@@ -127,6 +127,15 @@ TEST(only_a_successful_query_outweighs_a_failed_test, setup)
 	}
 }
 
+TEST(ping_counts_again_once_the_device_has_passed_a_test, setup)
+{
+	d.fence_monitor.failures[1] = 1;
+	traffic_stalls();
+	d.fence_monitor.failures[1] = 0;
+	traffic_stalls();
+	assert_true(can_fence_after(FENCE_PROBE_PING));
+}
+
 TEST(failed_test_stands_when_the_logins_are_used_up, setup)
 {
 	d.fence_monitor.failures[1] = 1;

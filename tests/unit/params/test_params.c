@@ -255,6 +255,17 @@ TEST(timings_in_cluster_conf_extend_the_heuristic_timeout_and_the_settling_time,
 	is(params.score_stable_ms, 2000);
 }
 
+TEST(slowest_heuristic_determines_the_settling_time, three)
+{
+	const struct qd_heuristic fast = { .program = "p", .score = 1, .interval_ms = 500 };
+
+	config.heuristic_count = 3;
+	config.heuristic[0] = config.heuristic[1] = config.heuristic[2] = fast;
+	config.heuristic[1].timeout_ms = 5000;
+	assert_accepted();
+	is(params.score_stable_ms, 500 + 5000 + 2 * 200);
+}
+
 /* ---- Ranges ---- */
 
 TEST(out_of_range_timing_is_rejected_with_its_name_value_and_limits, three)

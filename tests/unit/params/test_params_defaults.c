@@ -312,6 +312,13 @@ TEST(pair_with_explicit_timings_keeps_startup_wait_and_outage_mode, two)
 	assert_false(params.wait_for_last);
 }
 
+TEST(pair_that_turns_fencing_off_is_accepted_without_outage_mode, two)
+{
+	config.fence = QD_FENCE_OFF;
+	resembles_the_guide();
+	assert_false(params.outage_mode);
+}
+
 TEST(larger_cluster_with_explicit_timings_has_startup_wait_but_no_outage_mode, three)
 {
 	resembles_the_guide();

@@ -134,6 +134,16 @@ TEST(gateway_that_answers_outweighs_a_missing_carrier)
 	is(winner_of_pair(FENCES | SERVING | QD_EXT_GATEWAY_SILENT, idle | QD_EXT_NO_CARRIER), 2);
 }
 
+TEST(one_node_that_reaches_its_gateway_gives_its_partition_carrier)
+{
+	master_of(4);
+	traffic_stalls();
+	finds(1, QD_EXT_NO_CARRIER);
+	finds(2, QD_EXT_NO_CARRIER | KEEP);
+	separates(qd_bit(1) | qd_bit(2));
+	is(m.s.role, QD_STATE_MASTER);
+}
+
 TEST(missing_carrier_outweighs_a_silent_gateway)
 {
 	const uint32_t silent = FENCES | QD_EXT_GATEWAY_SILENT;

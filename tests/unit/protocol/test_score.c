@@ -261,6 +261,16 @@ TEST(late_start_does_not_delay_the_next_run, one)
 	is(qd_score_due(&score, NEXT + 2000), 0);
 }
 
+TEST(runs_that_the_daemon_has_missed_are_not_made_up, one)
+{
+	const uint64_t late_ms = NEXT + 60000;
+
+	is(qd_score_due(&score, late_ms), 0);
+	is(qd_score_ended(&score, 0, QD_RUN_OK, late_ms + 10), QD_HEUR_UP);
+	is(qd_score_due(&score, late_ms + 1999), -1);
+	is(qd_score_due(&score, late_ms + 2000), 0);
+}
+
 /* ---- Slow runs ---- */
 
 /* The heuristic is up, and has an interval of 2 seconds and a default timeout of 9. */
