@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "io/config/hosts.h"
 #include "io/system/file.h"
 
 #define CANDIDATE COROSYNC_CONF ".candidate"
@@ -41,6 +42,16 @@ static bool corosync_accepts(const struct corosync_conf *conf)
 	return passes || !cman_tool_fail("'corosync -t' has not accepted the new configuration");
 }
 
+/* Corosync would accept a loopback address, at which no other node can reach it. */
+static bool names_are_reachable(const struct qd_config *config)
+{
+	const struct hosts_loopback found = hosts_loopback_local(config);
+
+	return !found.name[0] ||
+	       !cman_tool_fail("/etc/hosts maps %s to %s; use its address in the cluster network",
+			       found.name, found.address);
+}
+
 static bool regenerate(const struct cman_tool_origin *origin)
 {
 	static struct cman_tool_conf conf; /* large */
@@ -50,8 +61,8 @@ static bool regenerate(const struct cman_tool_origin *origin)
 		return false;
 	if (conf.checksum == origin->checksum)
 		return true;
-	if (!cman_tool_conf_prepare(&conf) || !corosync_accepts(&conf.corosync) ||
-	    !cman_tool_conf_install(&options, &conf))
+	if (!names_are_reachable(&conf.config) || !cman_tool_conf_prepare(&conf) ||
+	    !corosync_accepts(&conf.corosync) || !cman_tool_conf_install(&options, &conf))
 		return false;
 	(void)cman_tool_fail("regenerated " COROSYNC_CONF " from version %u of %s, "
 			     "without any options of 'cman_tool join'",

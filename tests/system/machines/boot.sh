@@ -93,6 +93,7 @@ node_that_was_stopped_boots_with_the_new_node_list() {
 invalid_file_does_not_stop_corosync() {
 	mistake_keeps_the_file 's/tko="10"/tko="ten"/' 'cluster.conf:.*tko="ten"' &&
 		mistake_keeps_the_file 's/authkey/nokey/' 'nokey: No such file' &&
+		mistake_keeps_the_file 's/name="n1"/name="localhost"/' 'maps localhost to' &&
 		mistake_keeps_the_file 's/name="n1"/name="typo"/' 'has not accepted'
 }
 
