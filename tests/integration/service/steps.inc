@@ -101,9 +101,10 @@ step_disable_device() { device_role_set "$1" Stopped; }
 step_enable_device() { device_role_set "$1" Started; }
 
 # fence:NODE asks another node to reset it. The machine boots, but does not start the cluster.
+# With cluster.conf, it may read its eviction and reset itself before the BMC acts.
 step_fence() {
-	vacated+=$1
+	vacated+=$1 condemned=n$1
 	node_exec "$(nodes_with pacemakerd | grep -vx "$1" | sed -n 1p)" \
 		timeout 180 stonith_admin --reboot "n$1"
-	[ "$(fence_count "$1" "$since")" -gt 0 ]
+	[ -n "$(node_deaths "$1" "$since")" ]
 }

@@ -10,7 +10,7 @@
 #
 #	nN switched off   a BMC has cut the power
 #	nN switched on    a BMC has switched the machine on
-#	nN reset itself
+#	nN reset itself   although the step did not ask for its fencing
 #	service stopped   on a node where the step did not ask for that
 #	service twice     it has run on two nodes at once
 #	service down      the client gets no page, and no starting partition waits
@@ -88,12 +88,12 @@ starting_partition_waits() {
 
 # harm_print SINCE UNTIL: ipmitool repeats a command if the BMC is slow, which does not count.
 harm_print() {
-	awk -v since="$1" -v until="$2" -v vacated="$vacated" '
+	awk -v since="$1" -v until="$2" -v vacated="$vacated" -v condemned="$condemned" '
 		$1 < since || $1 >= until { next }
 		$3 == "boot" { off[$2] = 0 }
 		$4 == "asked" && !off[$2]++ { print $2, "switched off" }
 		$2 == "on" && !on[$3]++ { print $3, "switched on" }
-		$3 == "death" && $4 != "power" { print $2, "reset itself" }
+		$3 == "death" && $4 != "power" && $2 != condemned { print $2, "reset itself" }
 		/service ends/ && !index(vacated, substr($2, 2)) { print "service stopped" }
 		/service runs twice/ { print "service twice" }' "$RIG_ST"/{events,fence.log}
 	[ -n "$serving" ] || starting_partition_waits || echo "service down"
@@ -101,7 +101,7 @@ harm_print() {
 
 run() {
 	local kind=${1%-conf} steps step number=0 since until watcher
-	local vacated maintenance=off serving='' failures=0
+	local vacated condemned maintenance=off serving='' failures=0
 	IFS=, read -ra steps <<< "$2"
 	cluster_make "$1" "${steps[0]}" 1
 	# The rig shortens this default, which lets nodes start some seconds apart without fencing.
@@ -113,7 +113,7 @@ run() {
 	watcher=$!
 	until=$(rig_now)
 	for step in "${steps[@]:1}"; do
-		since=$until vacated='' number=$((number + 1))
+		since=$until vacated='' condemned='' number=$((number + 1))
 		mark "step $number $step"
 		"step_${step%:*}" "${step#*:}"
 		come_to_rest

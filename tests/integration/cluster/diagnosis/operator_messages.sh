@@ -199,7 +199,9 @@ maintenance_fails_unless_every_member_confirms() {
 }
 
 REJOINING="this node will rejoin when"
-cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 quorumd='reboot="0" fence="agents"'
+# The startup wait and outage mode would hide the messages about the wait for a vote to expire.
+cluster_start 2 votes=1 votes_unset=1 lun=faulty data=4194304 \
+	quorumd='reboot="0" fence="agents" outage_mode="0" startup_fence_delay="0"'
 scenario cluster_is_safe
 scenario maintenance_is_announced_once
 scenario peers_report_member_that_is_missing_from_the_disk

@@ -72,7 +72,9 @@ legacy_20_node_id_above_the_capacity_is_refused_and_writes_nothing() {
 	[ "$(cksum < "$RIG_LUN")" = "$before" ]
 }
 
-cluster_start 2 lun=faulty votes=1 heuristics='<heuristic program="true"/>' quorumd='io_timeout="1" paranoid="1"'
+# In outage mode, a node without the disk would leave its reset to the fence device.
+cluster_start 2 lun=faulty votes=1 heuristics='<heuristic program="true"/>' \
+	quorumd='io_timeout="1" paranoid="1" outage_mode="0"'
 scenario cluster_starts
 scenario legacy_11_read_error_in_the_first_cycle_does_not_reboot
 scenario legacy_04_node_self_fences_while_its_io_still_hangs

@@ -161,7 +161,8 @@ second_instance_reports_running_daemon_and_exits_0() {
 	casts 2 "$(a_master)"
 }
 
-cluster_start 3
+# The startup wait must be over before the rule for a fresh disk shows.
+cluster_start 3 quorumd='startup_fence_delay="2"'
 scenario first_node_is_quorate_once_others_are_confirmed_off
 scenario nodes_that_join_become_quorate_with_the_device_votes
 scenario lun_shows_one_master_and_two_running

@@ -161,6 +161,7 @@ restarted_daemon_does_not_unfence_its_node_again() {
 	local f
 	f=$(others "$(master_of 1)")
 	sed -i "/nodeid=\"$f\"/s|</fence>|&<unfence><device name=\"power\" port=\"n$f\" action=\"on\"/></unfence>|" "$RIG_ST/n$f/cluster.conf"
+	sed -i 's/<quorumd /&outage_mode="1" /' "$RIG_ST/n$f/cluster.conf" # as on its peer
 	tool "$f" reload > /dev/null
 	await 30 log_contains "$f" "unfence n$f success"
 	qdiskd_stop "$f"
@@ -192,7 +193,7 @@ split_is_won_by_the_master() {
 # fencing_is_reported MASTER VICTIM
 fencing_is_reported() {
 	status_has "$1" '{ "visible": ['"$1"'], "quorate_set": ['"$1"'], "safe": false, "fencing": [],
-		"problems": ["next-failure: the cluster would lose quorum if n'"$1"' or the quorum disk failed now"],
+		"problems": ["next-failure: the cluster would lose quorum if n'"$1"' failed now"],
 		"voting_mark": { "voting": true, "view": ['"$1"'] },
 		"corosync": { "connected": true, "members": ['"$1"'], "quorate": true, "expected_votes": 3, "total_votes": 2, "quorum": 2 },
 		"nodes": { '"$(row "$1" master true 1)"', "n'"$2"'": { "id": '"$2"', "state": "evicted", "up": false,
