@@ -259,7 +259,8 @@ circular_fence_request_is_rejected_immediately() {
 CIRCLE="qdiskd and Pacemaker are asking each other to fence the node"
 check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
 
-cluster_start 2 lag=2 transport=udpu token=3000 lun=faulty
+# In outage mode, a node that stalls on the disk would keep its vote, and not report a new start.
+cluster_start 2 lag=2 transport=udpu token=3000 lun=faulty quorumd='outage_mode="0"'
 boot fence_qdisk
 scenario death_is_fenced_at_once_and_joined_by_pacemaker
 scenario_long living_node_is_fenced_on_demand
