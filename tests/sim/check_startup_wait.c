@@ -37,12 +37,11 @@ static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
 			  struct sim_absence *a)
 {
 	const struct qd_block *b = &slot->block;
-	const bool fenced = slot->eviction.fenced && slot->eviction.incarnation == b->incarnation;
 
 	if (a->incarnation != b->incarnation)
 		a->since = n->read_start;
 	a->incarnation = b->incarnation;
-	a->on_purpose = fenced || (b->ext.flags & QD_EXT_LEAVING);
+	a->on_purpose = (b->ext.flags & QD_EXT_LEAVING) != 0;
 }
 
 void sim_absences_track(struct sim_node *n)

@@ -119,11 +119,11 @@ static qd_mask newer_nodes(const struct qd_state *s)
 	return nodes;
 }
 
-/* Return true if the peer is down on purpose: it has shut down, or was fenced and has not run since. A
- * slot that has not been read may show either. */
+/* Return true if the peer has shut down, or if its slot, which may show that, has not been read. A
+ * fenced peer has failed instead, and must not keep the survivor down until it is repaired. */
 static bool may_be_down_on_purpose(const struct qd_peer *m)
 {
-	return !m->slot_read || peer_has_shut_down(m) || peer_reported_as_fenced(m);
+	return !m->slot_read || peer_has_shut_down(m);
 }
 
 /* Return the absent nodes for which only their arrival or the administrator ends the wait. */

@@ -88,8 +88,8 @@ SCENARIO(half_of_the_nodes_waits_for_the_stopped_half)
 	start_with_fencings(w, 3, 0);
 }
 
-/* The second boot shows that the node has not overwritten its only record of the fencing. */
-SCENARIO(fenced_node_is_awaited_beyond_the_delay)
+/* The record on the disk is no first-hand news, so each boot ends with another fencing. */
+SCENARIO(fenced_node_is_awaited_only_for_the_delay)
 {
 	sim_stage(w, setup_of(2));
 	sim_power_off(w, &w->node[1], "dies");
@@ -97,7 +97,8 @@ SCENARIO(fenced_node_is_awaited_beyond_the_delay)
 	for (unsigned boots = 0; boots < 2; boots++) {
 		sim_power_off(w, &w->node[0], "loses its power");
 		sim_boot(w, &w->node[0]);
-		node_1_waits(w, 2 * DELAY_MS);
+		node_1_waits(w, DELAY_MS);
+		start_with_fencings(w, 1, 1);
 	}
 }
 

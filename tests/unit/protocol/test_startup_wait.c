@@ -172,8 +172,6 @@ CASE(new_daemon_of_a_peer_restarts_its_delay, starting, peer(3)->incarnation++, 
 CASE(delay_counts_from_when_the_peer_was_last_a_member, starting, inquorate_with(N2 | N3),
      cycles(DELAY), inquorate_with(N2), cycle(), is(awaited(), N3))
 CASE(stopped_peer_is_awaited_for_good, starting, has_shut_down(3), assert_waits_for_good(N3))
-CASE(peer_fenced_before_corosync_started_is_awaited_for_good, fenced, corosync_restarts_alone(),
-     assert_waits_for_good(N3))
 CASE(never_waits_for_the_administrator, starting, m.s.params.startup_fence_delay_ms = QD_NEVER,
      assert_waits_for_good(N1 | N3))
 CASE(pacemaker_without_startup_fencing_waits_for_the_administrator, starting,
@@ -192,7 +190,7 @@ CASE(confirmation_covers_only_the_named_node, starting, is_confirmed(1), is(awai
 CASE(confirmation_ends_with_a_new_daemon_of_the_peer, starting, is_confirmed(1),
      peer(1)->incarnation++, cycle(), is(awaited(), N1 | N3))
 CASE(confirmation_does_not_count_while_pacemaker_has_forgotten_it, starting, is_confirmed(1),
-     m.in.fencing.forgotten = N1, is_confirmed(3), assert_waits_for_good(N1),
+     m.in.fencing.forgotten = N1, is_confirmed(3), cycles(LONG), is(awaited(), N1),
      m.in.fencing.forgotten = 0, assert_runs())
 CASE(forgotten_confirmation_begins_no_second_wait, starting, is_confirmed(1), is_confirmed(3),
      m.in.fencing.forgotten = N1, assert_runs())
@@ -211,6 +209,16 @@ CASE(failed_fencing_is_no_confirmation, starting,
 CASE(accepting_the_data_is_no_confirmation, starting, event(QD_INPUT_ACCEPT_OUTDATED, 50),
      is(awaited(), N1 | N3))
 CASE(confirmation_does_not_accept_the_data, outdated, is_confirmed(1), is(awaited(), N1))
+
+TEST(peer_fenced_before_corosync_started_is_awaited_only_for_the_delay, fenced)
+{
+	corosync_restarts_alone();
+	cycles(DELAY / 2);
+	assert_true(awaited() & N3);
+	assert_false(m.s.starting.unlimited);
+	cycles(DELAY);
+	is(awaited(), 0);
+}
 
 TEST(cman_node_is_not_awaited_but_an_unused_or_corrupt_slot_is, booted)
 {
@@ -247,8 +255,9 @@ static void pacemaker_starts(void)
 }
 
 CASE(minority_waits_again_when_pacemaker_starts, last_node, pacemaker_starts(),
-     assert_waits_for_good(N1 | N3), is_confirmed(1), is_confirmed(3), assert_runs())
-CASE(half_of_the_nodes_does_not_wait_when_pacemaker_starts, last_node, m.s.params.nodes = N2 | N3,
+     is(awaited(), N1 | N3), assert_waits_for_good(N3), is_confirmed(1), is_confirmed(3),
+     assert_runs())
+CASE(last_of_a_pair_does_not_wait_when_pacemaker_starts, last_node, m.s.params.nodes = N2 | N3,
      pacemaker_starts(), is(awaited(), 0))
 CASE(minority_does_not_wait_for_a_pacemaker_without_startup_fencing, last_node,
      m.in.fencing.startup = QD_STARTUP_FORBIDS_FENCING, pacemaker_starts(), assert_runs())

@@ -35,6 +35,15 @@ power_fails() {
 	since=$(rig_now)
 }
 
+delay_shorten() {
+	local n edit="s/<quorumd /&startup_fence_delay='$SHORT_DELAY_S' /"
+	if [ "$kind" = conf ]; then
+		for n in 1 2; do node_exec $n sed -i "$edit" /etc/cluster/cluster.conf; done
+	else
+		startup_fence_delay_set ${SHORT_DELAY_S}s
+	fi
+}
+
 # property_store NAME VALUE: set a cluster property, and wait until n1 has it in its stored CIB.
 property_store() {
 	property_set "$1" "$2"
@@ -119,7 +128,7 @@ first_of_three_nodes_waits_for_its_stopped_peers() {
 
 peer_that_never_arrives_is_fenced_after_the_delay() {
 	power_fails
-	startup_fence_delay_set ${SHORT_DELAY_S}s
+	delay_shorten
 	software_start 1
 	await $((3 * (SHORT_DELAY_S + 20))) node_died 2 "$since" power
 	# A busy machine can only lengthen the wait.
@@ -147,12 +156,23 @@ last_node_does_not_wait_when_only_qdiskd_restarts() {
 	power_requests_are ""
 }
 
-last_node_waits_beyond_the_delay_for_a_fenced_peer_when_corosync_restarts() {
-	software_stop 1
-	starts_and_waits 1
+# The fence agent has switched n2 on, but it starts no cluster software.
+survivor_serves_after_a_reboot_while_its_fenced_peer_stays_away() {
+	node_power_cut 1
+	await 30 refute is_served
+	node_boot 1
+	software_start 1
+	await $((3 * (SHORT_DELAY_S + 40))) served_by 1
+	[ "$(ms_between "$since" "$(died_at 2 "$since")")" -ge $((1000 * SHORT_DELAY_S)) ]
+	await 90 fencing_is_over 1
+	power_requests_are n2
 }
 
 confirmation_ends_the_wait_without_a_reset() {
+	software_start 2
+	cluster_is_complete
+	software_stop 2 1
+	starts_and_waits 1
 	node_on 2
 	await 90 confirm_others_off 1
 	await 120 served_by 1
@@ -160,8 +180,6 @@ confirmation_ends_the_wait_without_a_reset() {
 	software_start 2
 	completes_without_a_reset
 }
-
-node_waits_beyond_the_delay_for_a_stopped_peer() { first_node_waits_for_its_stopped_peer; }
 
 node_waits_beyond_the_delay_without_startup_fencing() {
 	property_store startup-fencing false
@@ -210,9 +228,8 @@ part_delay() {
 	cluster_replace "$kind" 2 1
 	scenario peer_that_never_arrives_is_fenced_after_the_delay
 	scenario last_node_does_not_wait_when_only_qdiskd_restarts
-	scenario last_node_waits_beyond_the_delay_for_a_fenced_peer_when_corosync_restarts
+	scenario survivor_serves_after_a_reboot_while_its_fenced_peer_stays_away
 	scenario confirmation_ends_the_wait_without_a_reset
-	scenario_long node_waits_beyond_the_delay_for_a_stopped_peer
 	scenario node_waits_beyond_the_delay_without_startup_fencing
 }
 
