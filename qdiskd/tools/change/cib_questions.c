@@ -87,6 +87,8 @@ static bool fact_holds(const struct cib *cib, const char *fact)
 		return cib->configuration != NULL;
 	if (strcmp(fact, "fencing-disabled") == 0)
 		return cib->fencing_disabled;
+	if (strcmp(fact, "startup-fencing") == 0)
+		return !cib->no_startup_fencing;
 	if (strcmp(fact, "policy-freeze") == 0)
 		return cib->policy == CIB_POLICY_FREEZE;
 	if (strcmp(fact, "policy-ignore") == 0)

@@ -77,7 +77,8 @@ int helper_power_fencing(char **args);
 
 /**
  * CIB FACT: succeed if the fact holds, and otherwise fail without a message. The facts are
- * configuration, fencing-disabled, policy-freeze, policy-ignore, racing-device and race-delay.
+ * configuration, fencing-disabled, startup-fencing, policy-freeze, policy-ignore, racing-device and
+ * race-delay.
  */
 int helper_cib_has(char **args);
 

@@ -386,6 +386,28 @@ add_keeps_the_longest_delay_as_fence_delay() {
 	rm "$RIG_ST/cib.xml"
 }
 
+add_keeps_the_startup_wait() {
+	succeeds add-disk /dev/qlun --show
+	refute grep startup_fence_delay "$RIG_ST/output"
+}
+add_translates_wait_for_all_0_only_with_two_node_and_startup_fencing() {
+	manager_is crm
+	pair_starts
+	primitive power stonith:fence_ipmilan | cib_write
+	add_keeps_the_startup_wait
+	pair_starts 'wait_for_all: 0'
+	primitive power stonith:fence_ipmilan | cib_write startup-fencing=false
+	add_keeps_the_startup_wait
+	primitive power stonith:fence_ipmilan | cib_write
+	succeeds add-disk /dev/qlun --show
+	output_has '^\+.*startup_fence_delay: 0$'
+	output_has 'first node to start then resets its peer.*outdated data still waits'
+	reload_with 's/two_node: 1/two_node: 0/'
+	add_keeps_the_startup_wait
+	rm "$RIG_ST/cib.xml"
+	node_exec 2 rm /var/lib/pacemaker/cib/cib.xml
+}
+
 # policy_becomes POLICY OLD_POLICY [AGENT [PROPERTY=VALUE]]: a second fence device has this agent. An
 # empty policy is one that is not set.
 policy_becomes() {
@@ -564,6 +586,7 @@ proxmox_gets_the_disk_rolls_back_and_removes_it() {
 }
 
 pair_rig_start
+scenario add_translates_wait_for_all_0_only_with_two_node_and_startup_fencing
 scenario add_refuses_option_that_needs_a_restart
 scenario add_refuses_file_that_corosync_would_not_start_with
 scenario add_prints_the_steps_for_an_unmanaged_cluster
