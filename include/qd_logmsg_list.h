@@ -49,6 +49,9 @@ LOGMSG(TURN_OVER, WARNING, NULL,
        "fence instead. Check the fence devices")
 LOGMSG(TURN_PASSED, WARNING, NULL,
        "stepping down as master in favor of node %N, because this partition has failed to fence it")
+LOGMSG(YIELD_TO_BID, WARNING, NULL,
+       "stepping down as master in favor of node %N, which began an election while this node was "
+       "silent")
 LOGMSG(MEMBERSHIP_LATE, WARNING, NULL,
        "stepping down as master in favor of node %N: it formed a membership %A ms ago, and the "
        "local corosync has formed none. Check for one-way packet loss")

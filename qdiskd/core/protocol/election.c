@@ -152,15 +152,47 @@ static void abdicate(struct qd_state *s, enum qd_logmsg_id reason, uint32_t othe
 	step_down(s, out);
 }
 
-/* Run one cycle as master. Step down if a better partition was chosen, if another partition may
- * be quorate without the disk, or if a second master has a lower node ID. Otherwise update the
- * quorate set. */
-static void master_step(struct qd_state *s, struct qd_actions *out)
+/* Return a peer whose bid to replace this node should win, or 0.
+ *
+ * A master that has paused once may pause again, and each of its heartbeats in between would hold
+ * back the takeover anew. A change of master costs nothing while all nodes are members and need no
+ * vote from the disk. */
+static uint32_t waiting_bidder(const struct qd_state *s)
+{
+	if (s->elect.last_master != s->params.node_id)
+		return 0;
+	if (s->cs.members != s->params.nodes || !quorate_without_disk(s))
+		return 0;
+	for_each_node (id, s->up & peers(s)) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		if (peer_is_bidding(m) && qd_ring_id_equal(m->block.ext.ring, s->cs.ring))
+			return id;
+	}
+	return 0;
+}
+
+/* Return true if this node has been silent for long enough to cause a bid. Any other bidder has
+ * just started or cannot read this node's slot, and would be no better a master. */
+static bool has_paused(const struct qd_state *s, uint64_t now_ms)
+{
+	return qd_heartbeat_age_ms(s, now_ms) >
+	       (uint64_t)s->params.timings.master_wait * s->params.timings.interval_ms;
+}
+
+/* Run one cycle as master. Step down if a better partition was chosen, if a peer has begun to bid
+ * during a pause, if another partition may be quorate without the disk, or if a second master has a
+ * lower node ID. Otherwise update the quorate set. */
+static void master_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	uint32_t elsewhere = qd_guard_quorum_mismatch(&s->guard, &s->params);
 
 	if (s->partition.successor) {
 		step_down(s, out);
+		return;
+	}
+	if (has_paused(s, now_ms) && waiting_bidder(s)) {
+		abdicate(s, QD_LOGMSG_YIELD_TO_BID, waiting_bidder(s), out);
 		return;
 	}
 	if (elsewhere) {
@@ -277,7 +309,7 @@ static bool may_bid(const struct qd_state *s)
 	 * appear. */
 	if (s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait))
 		return false;
-	if (master_role_forbidden(s))
+	if (master_role_forbidden(s) || waiting_bidder(s))
 		return false;
 	if (partition_bids_early(s))
 		return true;
@@ -592,7 +624,7 @@ void elect_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	else
 		drop_bid_and_ack(s);
 	if (s->role == QD_STATE_MASTER)
-		master_step(s, out);
+		master_step(s, in->now_ms, out);
 	else
 		s->elect.quorate_set = 0;
 	if (in->tick)

@@ -268,7 +268,7 @@ SCENARIO(node_that_dies_is_fenced_as_soon_as_corosync_drops_it)
 }
 
 /* The pause is longer than the token timeout. A successor is elected but has to wait. */
-SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
+SCENARIO(paused_master_is_replaced_only_when_it_wakes)
 {
 	struct sim_setup s = sim_stage_default_times(3);
 
@@ -281,8 +281,44 @@ SCENARIO(paused_master_is_not_replaced_before_it_is_fenced)
 		sim_thaw(w, &w->node[0]);
 		sim_stage_pass(w, SECOND);
 		expect_no_disruption(w, 5, 7);
-		EXPECT(sim_master(w) == &w->node[0], "it is replaced though it lives");
+		EXPECT(sim_master(w) == &w->node[1], "the waiting bid has not won");
 	}
+}
+
+static void node_1_pauses(struct sim_world *w, uint32_t tenths_of_a_second)
+{
+	sim_freeze(w, &w->node[0]);
+	sim_stage_pass(w, tenths_of_a_second * SECOND / 10);
+	sim_thaw(w, &w->node[0]);
+}
+
+SCENARIO(pauses_of_any_length_move_the_master_role_at_most_once)
+{
+	for (uint32_t tenths = 15; tenths <= 50; tenths++) {
+		struct sim_setup s = sim_stage_default_times(2);
+		uint64_t before;
+
+		s.seed = tenths;
+		sim_stage(w, s);
+		before = sim_stage_log_count(w, QD_LOGMSG_MASTER, 0, 0, 0);
+		for (unsigned i = 0; i < 3; i++) {
+			node_1_pauses(w, tenths);
+			expect_no_disruption(w, 5, 3);
+			EXPECT(tenths < 35 || sim_master(w) == &w->node[1], "node 1 stays master");
+		}
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_MASTER, 0, 0, 0) <= before + 1,
+		       "the role goes back and forth");
+	}
+}
+
+SCENARIO(paused_master_keeps_its_role_while_the_members_need_the_vote)
+{
+	sim_stage(w, sim_stage_default_times(3));
+	sim_power_off(w, &w->node[2], "dies");
+	sim_stage_pass(w, 30 * SECOND);
+	node_1_pauses(w, 40);
+	expect_no_disruption(w, 5, 3);
+	EXPECT(sim_master(w) == &w->node[0], "node 1 is replaced");
 }
 
 /* ---- A failed gateway, detected by a heuristic ---- */
