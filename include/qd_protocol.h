@@ -112,7 +112,7 @@ enum qd_pacemaker_fencing {
 enum qd_startup_fencing {
 	QD_STARTUP_FENCES,	    /* qdiskd or Pacemaker may fence them */
 	QD_STARTUP_FORBIDS_FENCING, /* the same, although the CIB has or may have startup-fencing=false */
-	QD_STARTUP_NOTHING_FENCES, /* neither cluster.conf nor the CIB provides fencing */
+	QD_STARTUP_NOTHING_FENCES, /* no fencing in cluster.conf or the CIB; no outage mode */
 };
 
 /** What the daemon has learned about fencing from outside the protocol. */

@@ -204,12 +204,13 @@ static bool has_fence_methods(const struct daemon *d)
 }
 
 /* A Pacemaker that is stopped, is in maintenance mode or has fencing switched off fences the absent
- * nodes as soon as that ends, so only the configuration counts. */
+ * nodes as soon as that ends, so only the configuration counts. In outage mode, qdiskd asks for
+ * their fencing even if the CIB is empty, and would succeed as soon as that has been restored. */
 static enum qd_startup_fencing startup_fencing_of(const struct daemon *d)
 {
 	const struct survey *survey = &d->pacemaker.survey;
 
-	if (!survey->would_fence && !has_fence_methods(d))
+	if (!survey->would_fence && !has_fence_methods(d) && !d->params.outage_mode)
 		return QD_STARTUP_NOTHING_FENCES;
 	return survey->no_startup_fencing ? QD_STARTUP_FORBIDS_FENCING : QD_STARTUP_FENCES;
 }

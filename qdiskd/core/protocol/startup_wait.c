@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The startup wait: decides for which absent nodes a starting partition waits.
  *
- * A partition is starting if none of its nodes has been quorate since its corosync started. A
- * minority also becomes a starting partition when its Pacemaker starts again. While it waits, its
+ * A partition is starting if none of its nodes has been quorate since its corosync started. One
+ * without a majority also becomes one when its Pacemaker starts again. While it waits, its
  * nodes stay in QD_STATE_NONE, in which they neither vote, bid nor fence, and outrank no other
  * node. It waits for two kinds of node:
  *
@@ -182,19 +182,21 @@ static void spared_update(struct qd_state *s, const struct qd_input *in)
 }
 
 /* Return true if Pacemaker starts in a partition that would have no quorum without the disk. It
- * does not know that the absent nodes were stopped or fenced, and would reset them. */
-static bool pacemaker_starts_in_minority(const struct qd_state *s, const struct qd_input *in)
+ * does not know that the absent nodes were stopped or fenced, and would reset them. The last node
+ * of a pair is exempt, because it does the same with two_node. */
+static bool pacemaker_starts_without_majority(const struct qd_state *s, const struct qd_input *in)
 {
 	if (!s->params.startup_fence_delay_ms || in->fencing.startup != QD_STARTUP_FENCES)
 		return false;
-	return in->fencing.pacemaker_starts && s->cs.members &&
-	       qd_is_majority(~s->cs.members, s->params.nodes);
+	if (!in->fencing.pacemaker_starts || !s->cs.members)
+		return false;
+	return qd_count(s->params.nodes) != 2 && !qd_is_majority(s->cs.members, s->params.nodes);
 }
 
 /* Record that this node is quorate, or make it a starting node again. */
 static void quorum_track(struct qd_state *s, const struct qd_input *in)
 {
-	if (!pacemaker_starts_in_minority(s, in)) {
+	if (!pacemaker_starts_without_majority(s, in)) {
 		s->starting.was_quorate |= s->cs.connected && s->cs.quorate;
 	} else if (s->starting.was_quorate) {
 		s->starting.was_quorate = false;

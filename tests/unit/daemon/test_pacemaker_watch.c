@@ -95,6 +95,16 @@ TEST(startup_wait_follows_the_stored_cib_even_with_fence_none, setup)
 	is(d.engine.fencing.startup, QD_STARTUP_FORBIDS_FENCING);
 }
 
+TEST(outage_mode_causes_the_startup_wait_with_an_empty_cib, setup)
+{
+	pacemaker = (struct survey){ .state = SURVEY_RUNNING };
+	(void)pass(60);
+	is(d.engine.fencing.startup, QD_STARTUP_NOTHING_FENCES);
+	d.params.outage_mode = true;
+	(void)pass(1);
+	is(d.engine.fencing.startup, QD_STARTUP_FENCES);
+}
+
 TEST(fence_methods_cause_the_startup_wait_without_pacemaker, setup)
 {
 	d.config.node_count = 1;

@@ -262,6 +262,17 @@ CASE(last_of_a_pair_does_not_wait_when_pacemaker_starts, last_node, m.s.params.n
 CASE(minority_does_not_wait_for_a_pacemaker_without_startup_fencing, last_node,
      m.in.fencing.startup = QD_STARTUP_FORBIDS_FENCING, pacemaker_starts(), assert_runs())
 
+TEST(two_of_four_nodes_wait_again_when_pacemaker_starts, last_node)
+{
+	m.s.params.nodes |= qd_bit(4);
+	m.s.params.node_votes[3] = 1;
+	set_membership(m.in.cs.ring.seq + 1, N1 | N2);
+	cycles(2);
+	is(awaited(), 0);
+	pacemaker_starts();
+	is(awaited(), N3 | qd_bit(4));
+}
+
 /* ---- The record ---- */
 
 CASE(waiting_node_repeats_the_newest_record, outdated, assert_written(5, N1))

@@ -3,8 +3,8 @@
 # startup_wait.sh: a node that starts before its peers waits for them, as it does without a quorum
 # disk. Also check what ends that wait. healthy.inc describes the clusters.
 #
-# Environment: PARTS  any of "pair", "three", "delay" and "missed" (default: pair and a random other
-#                     one; all with RIG_LONG)
+# Environment: PARTS  any of "pair", "three", "delay", "missed", "forgotten" and "four" (default:
+#                     pair and a random other one; all with RIG_LONG)
 # shellcheck disable=SC2046	# lists of nodes
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
@@ -124,6 +124,30 @@ first_of_three_nodes_waits_for_its_stopped_peers() {
 	completes_without_a_reset
 }
 
+# ---- A Pacemaker that does not know of the stopped nodes ----
+
+node_without_its_cib_waits_for_its_stopped_peer() {
+	software_stop 2 1
+	node_exec 1 sh -c 'rm /var/lib/pacemaker/cib/cib*'
+	starts_and_waits 1
+	refute log_contains 1 'fencing node n2'
+	software_start 2
+	completes_without_a_reset
+}
+
+# The rig shortens dc-deadtime, within which qdiskd must notice the start.
+two_of_four_nodes_wait_when_pacemaker_restarts_on_both() {
+	property_store dc-deadtime 20s
+	software_stop 4 3
+	await 90 nodes_quorate 1,2
+	pacemaker_stop 1 2
+	pacemaker_start 1 2
+	await 90 pacemaker_online 1 2
+	steadily $WATCH_S power_requests_are ""
+	node_blocked 1 1,2
+	node_blocked 2 1,2
+}
+
 # ---- With a short startup_fence_delay. Each scenario continues the previous one. ----
 
 peer_that_never_arrives_is_fenced_after_the_delay() {
@@ -240,14 +264,26 @@ part_missed() {
 	scenario peer_that_has_failed_meanwhile_is_fenced
 }
 
+part_forgotten() {
+	has_disk || return 0
+	cluster_replace "$kind" 2 1
+	scenario node_without_its_cib_waits_for_its_stopped_peer
+}
+
+part_four() {
+	has_disk || return 0
+	cluster_replace "$kind" 4 1
+	scenario two_of_four_nodes_wait_when_pacemaker_restarts_on_both
+}
+
 scenario_reset() {
 	[ "$part" = pair ] || { tap_done; exit 1; }
 	cluster_replace "$kind" 2 1
 }
 
-extras=(three delay missed)
+extras=(three delay missed forgotten four)
 PARTS=${PARTS:-${RIG_LONG:+pair ${extras[*]}}}
-for part in ${PARTS:-pair ${extras[RANDOM % 3]}}; do
+for part in ${PARTS:-pair ${extras[RANDOM % ${#extras[@]}]}}; do
 	diag "PARTS=$part"
 	for kind in $KINDS; do "part_$part"; done
 done
