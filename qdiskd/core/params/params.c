@@ -480,8 +480,8 @@ static bool has_power_fencing(const struct qd_config *c)
 	return c->node_count > 0;
 }
 
-/* The default lead in a race to fence. It is the usual pcmk_delay_base of a two_node cluster. */
-#define FENCE_DELAY_DEFAULT_MS 5000u
+/* The default lead in a race to fence. It covers the login to a BMC and its cutting the power. */
+#define FENCE_DELAY_DEFAULT_MS 15000u
 
 /* Return the number at the start of the text, or 0. Further digits are ignored once it is too large. */
 static uint32_t leading_number(const char *text)

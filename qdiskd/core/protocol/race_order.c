@@ -6,7 +6,7 @@
  * since then into rounds, and a node may begin to fence only at the start of a round of its own:
  *
  *     round      0             1          2           3          ...
- *     default    0 s           6.5 s      13 s        19.5 s
+ *     default    0 s           16.5 s     33 s        49.5 s
  *     owner      has the disk  lower ID   higher ID   lower ID
  *
  * A round is half a token timeout longer than fence_delay. One half of that margin is the time in which

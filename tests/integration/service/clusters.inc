@@ -15,7 +15,8 @@
 # of the quorum disk. A node that has been reset boots, but rejoins the cluster only if the fault
 # arranges that. Corosync uses $TRANSPORT, which is knet or udpu. With LUN=faulty, a test can break
 # each node's path to the quorum disk. A BMC cuts the power two seconds after it has accepted the
-# command, even if the requester has died meanwhile.
+# command, even if the requester has died meanwhile. $BMC_LAG_S changes that time, and $PAIR_DELAY
+# the fence delay.
 
 # shellcheck source=tests/demo/nodes.inc
 . "$RIG_DIR/../../demo/nodes.inc"
@@ -54,8 +55,8 @@ program_wrap() {
 # their BMCs.
 nodes_boot() {
 	local n
-	rig_start "$1" token=3000 lag=2 transport="$TRANSPORT" lun="${LUN:-plain}" model=none expected=none \
-		quorum_extra="two_node: $(($1 == 2))" "${@:2}"
+	rig_start "$1" token=3000 lag="${BMC_LAG_S:-2}" transport="$TRANSPORT" lun="${LUN:-plain}" \
+		model=none expected=none quorum_extra="two_node: $(($1 == 2))" "${@:2}"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's
 	in_switch sh -c 'echo 1 > /proc/sys/net/ipv4/conf/br0/promote_secondaries'
@@ -76,7 +77,7 @@ cluster_none() {	# SERVICE_NODE
 	{
 		for n in $(all_nodes); do
 			delay=
-			[ "$RIG_N:$n" != 2:1 ] || delay=pcmk_delay_base=5s
+			[ "$RIG_N:$n" != 2:1 ] || delay=${PAIR_DELAY:-pcmk_delay_base=5s}
 			# shellcheck disable=SC2046,SC2086	# lists of parameters
 			primitive "fence-n$n" stonith:fence_ipmilan $(ipmi_parameters "$n") pcmk_host_list="n$n" $delay
 		done

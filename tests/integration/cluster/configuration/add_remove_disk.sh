@@ -379,6 +379,10 @@ add_keeps_the_longest_delay_as_fence_delay() {
 	property=priority-fencing-delay=PT1M30S outage_mode_is on 'fence_ipmilan delay=8'
 	output_has '^\+.*fence_delay: 90s$'
 	outage_mode_is on 'fence_ipmilan delay=2'
+	output_has '^\+.*fence_delay: 5s$'
+	outage_mode_is on 'fence_ipmilan pcmk_delay_max=10'
+	refute grep fence_delay: "$RIG_ST/output"
+	outage_mode_is on fence_ipmilan
 	refute grep fence_delay: "$RIG_ST/output"
 	primitive power stonith:fence_ipmilan delay=P1D | cib_write
 	fails add-disk /dev/qlun --show

@@ -40,6 +40,12 @@ pulled_cable_resets_only_one_node() {
 		[ "$(server_pid 2)" = "$server" ]
 	fi
 }
+
+# add-disk leaves fence_delay at its default if it finds only a short random delay.
+default_lead_suffices_for_slow_bmcs() {
+	refute grep fence_delay "$RIG_ST/n1/corosync.conf"
+	pulled_cable_resets_only_one_node
+}
 cluster_recovered_on() { node_quorate "$1" "$1" && pacemaker_online "$1"; }
 
 # The BMCs are behind the same switch. A request that a node sent during the outage would take effect
@@ -65,6 +71,8 @@ for kind in $KINDS; do
 	has_disk || SCENARIO_CHECKED_UNTIL=$((1 << 62))
 	scenario pulled_cable_resets_only_one_node
 	has_disk || continue
+	BMC_LAG_S=6 PAIR_DELAY=pcmk_delay_max=5s cluster_replace "$kind" 2 2
+	scenario default_lead_suffices_for_slow_bmcs
 	cluster_replace "$kind" 2 1
 	scenario long_outage_of_the_only_switch_resets_no_node
 done
