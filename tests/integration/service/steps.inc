@@ -81,12 +81,18 @@ step_gap() { nap "$1"; }
 
 # ---- Pacemaker's settings ----
 
-step_standby() { vacated+=$1; administer crm_attribute --node "n$1" --name standby --update on; }
-step_unstandby() { administer crm_attribute --node "n$1" --name standby --update off; }
+step_standby() {
+	vacated+=$1 in_standby+=$1
+	administer crm_attribute --node "n$1" --name standby --update on
+}
+step_unstandby() {
+	in_standby=${in_standby//$1/}
+	administer crm_attribute --node "n$1" --name standby --update off
+}
 
-# These take "on" or "off".
+# These take "on" or "off". A standby that began in maintenance mode takes effect when that ends.
 step_maintenance() {
-	maintenance=$1
+	maintenance=$1 vacated+=$in_standby
 	administer crm_attribute --name maintenance-mode --update "$1"
 }
 step_fencing() { administer crm_attribute --name stonith-enabled --update "$1"; }

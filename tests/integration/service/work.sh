@@ -101,7 +101,7 @@ harm_print() {
 
 run() {
 	local kind=${1%-conf} steps step number=0 since until watcher
-	local vacated condemned maintenance=off serving='' failures=0
+	local vacated condemned in_standby='' maintenance=off serving='' failures=0
 	IFS=, read -ra steps <<< "$2"
 	cluster_make "$1" "${steps[0]}" 1
 	# The rig shortens this default, which lets nodes start some seconds apart without fencing.
