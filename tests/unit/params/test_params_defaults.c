@@ -392,9 +392,8 @@ CASE(outage_mode_of_a_larger_cluster_needs_one_vote_per_node, three, assert_outa
 CASE(outage_mode_of_a_larger_cluster_excludes_heuristics, three, has_heuristic(),
      assert_outage_mode(false, "heuristics"))
 CASE(outage_mode_of_a_pair_allows_heuristics, two, has_heuristic(), assert_outage_mode(true, NULL))
-CASE(fence_delay_is_15_seconds_by_default, two, assert_accepted(),
-     is(params.fence_delay_ms, 15000), config.fence_delay_ms = 12000, assert_accepted(),
-     is(params.fence_delay_ms, 12000))
+CASE(fence_delay_is_15_seconds_by_default, two, assert_accepted(), is(params.fence_delay_ms, 15000),
+     config.fence_delay_ms = 12000, assert_accepted(), is(params.fence_delay_ms, 12000))
 
 static uint32_t fence_delay_with(const char *args_of_n2)
 {
