@@ -38,7 +38,8 @@ static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
 {
 	const struct qd_block *b = &slot->block;
 
-	if (a->incarnation != b->incarnation)
+	/* A slot that mkqdisk has emptied does not show that its node has run. */
+	if (b->incarnation && a->incarnation != b->incarnation)
 		a->since = n->read_start;
 	a->incarnation = b->incarnation;
 	a->on_purpose = (b->ext.flags & QD_EXT_LEAVING) != 0;
