@@ -250,16 +250,30 @@ static bool only_the_caller_can_fence(const struct request *q, enum qd_fence_sta
 	       answer == QD_FENCE_STATUS_UNSEEN;
 }
 
+/* Return true if the request is for an awaited node, and must come from an administrator. Without
+ * quorum, Pacemaker's controller fences no absent node, unless it ignores quorum. */
+static bool administrator_fences_awaited_node(const struct request *q)
+{
+	const struct qd_state *s = &q->d->engine.state;
+	const struct survey *survey = &q->d->pacemaker.survey;
+
+	return qd_has(s->starting.awaited, q->id) && qd_awaits_power_loss(s, q->id) &&
+	       survey->state == SURVEY_RUNNING && !survey->cluster.ignores_quorum;
+}
+
 /*
  * Let the caller run the node's methods, unless that would fence the node twice or without quorum.
+ * An administrator needs no quorum to end the startup wait.
  */
 static size_t reply_caller_fences(const struct request *q, enum qd_fence_status answer)
 {
 	const struct qd_state *s = &q->d->engine.state;
 
-	if (!is_fenced(answer) && qd_fenced_elsewhere(s, q->id, answer))
+	if (administrator_fences_awaited_node(q))
+		q->d->pacemaker.confirmed |= qd_bit(q->id);
+	else if (!is_fenced(answer) && qd_fenced_elsewhere(s, q->id, answer))
 		return reply(q, "later", "another node is about to fence it");
-	if (!s->cs.connected || !s->cs.quorate)
+	else if (!s->cs.connected || !s->cs.quorate)
 		return reply(q, "later", qd_fence_status_text(QD_FENCE_STATUS_NO_QUORUM));
 	events_fence_requested(q->d, q->id);
 	return reply(q, "yours", qd_fence_status_text(answer));
@@ -535,10 +549,12 @@ void control_tick(struct daemon *d)
 {
 	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
 		const struct request q = { .d = d, .id = id };
+		const bool acceptable =
+			!confirmation_refusal(&q) && !controller_lacks_confirmation(&q);
 
-		if (!fencing_confirmation_waits(d, id) || confirmation_refusal(&q))
-			continue;
-		if (controller_lacks_confirmation(&q))
+		if (acceptable || !d->engine.state.starting.awaited)
+			fencing_judge_news(d, id);
+		if (!acceptable || !fencing_confirmation_waits(d, id))
 			continue;
 
 		/* The master hears of it from its own Pacemaker. */

@@ -20,7 +20,8 @@ size_t control_handle_request(void *arg, const char *text, bool root, char *ret_
 struct daemon;
 
 /** Treat each confirmation that Pacemaker has reported like the request "fence-ack", as soon as that
- * request would be granted. It never accepts outdated data. Call this at each tick. */
+ * request would be granted. It never accepts outdated data. During the startup wait, a fencing
+ * by Pacemaker must meet the same conditions. Call this at each tick. */
 void control_tick(struct daemon *d);
 
 #endif

@@ -23,6 +23,8 @@ static void result_record(struct daemon *d, char kind, uint32_t id, struct news_
 		n->failed[id - 1] = item;
 	} else if (kind == LISTENER_FENCED) {
 		n->fenced[id - 1] = item;
+		if (d->engine.state.starting.awaited)
+			pacemaker_watch_refresh(&d->pacemaker, item.heard_ms);
 		n->on_news(d, id);
 	} else if (kind == LISTENER_CONFIRMED) {
 		n->confirmed[id - 1] = item;

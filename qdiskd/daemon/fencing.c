@@ -105,6 +105,15 @@ static bool news_is_first_hand(const struct daemon *d, uint32_t id, const struct
 	return news->began_after_ms > d->fencing.life[id - 1].returned_ms;
 }
 
+/* Return true if Pacemaker has reported a first-hand fencing for which this node waits. */
+static bool news_is_awaited(struct daemon *d, uint32_t id)
+{
+	const struct news_item *news = &d->fence_news.fenced[id - 1];
+
+	return qd_awaits_power_loss(&d->engine.state, id) && news_counts(d, id, news) &&
+	       news_is_first_hand(d, id, news);
+}
+
 bool fencing_confirmation_stands(struct daemon *d, uint32_t node_id)
 {
 	const uint64_t at_ms = d->fencing.confirmed_ms[node_id - 1];
@@ -168,12 +177,16 @@ static bool dropped_by_quorum(const struct daemon *d, uint32_t node_id)
 	return qd_fences_with_quorum(s) && !qd_in_outage_mode(s) && !qd_has(s->cs.members, node_id);
 }
 
+/* An unrequested operation claims no quorum, so a success of sbd or a watchdog proves nothing. */
 static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnation)
 {
+	const bool news_only = qd_has(d->fencing.news_only, node_id);
+	const bool has_quorum = !news_only && qd_fences_with_quorum(&d->engine.state);
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
 					 .was_pending = qd_has(d->fence_news.pending, node_id),
 					 .leave_off = leaves_off(d, node_id, incarnation),
-					 .has_quorum = qd_fences_with_quorum(&d->engine.state),
+					 .has_quorum = has_quorum,
+					 .news_only = news_only,
 					 .dropped_by_quorum = dropped_by_quorum(d, node_id) };
 
 	assert(node_id >= 1);
@@ -193,7 +206,8 @@ void fencing_request(void *ctx, uint32_t node_id, uint64_t incarnation)
 	struct daemon *d = ctx;
 
 	fence_monitor_stop(d);
-	if (!fence_busy(&d->fence, node_id)) {
+	if (!fence_busy(&d->fence, node_id) || qd_has(d->fencing.news_only, node_id)) {
+		d->fencing.news_only &= ~qd_bit(node_id);
 		fencing_start(d, node_id, incarnation);
 		return;
 	}
@@ -204,12 +218,30 @@ void fencing_request(void *ctx, uint32_t node_id, uint64_t incarnation)
 	d->fencing.next[node_id - 1] = incarnation;
 }
 
+void fencing_judge_news(struct daemon *d, uint32_t node_id)
+{
+	const uint64_t heard_ms = d->fence_news.fenced[node_id - 1].heard_ms;
+
+	if (heard_ms <= d->fencing.judged_ms[node_id - 1] || fence_busy(&d->fence, node_id) ||
+	    !news_is_awaited(d, node_id))
+		return;
+	d->fencing.judged_ms[node_id - 1] = heard_ms;
+	d->fencing.news_only |= qd_bit(node_id);
+	d->pacemaker.confirmed |= qd_bit(node_id);
+	fencing_start(d, node_id, d->engine.state.peer[node_id - 1].block.incarnation);
+}
+
 void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 {
 	struct daemon *d = arg;
 	const struct qd_peer *m = &d->engine.state.peer[node_id - 1];
 	const uint64_t fenced = d->fencing.running[node_id - 1],
 		       next = d->fencing.next[node_id - 1];
+
+	/* Without a request, only a loss of power counts, and the peer may have returned since. */
+	if (qd_has(d->fencing.news_only, node_id) &&
+	    (result != QD_FENCE_SUCCESS || !news_is_awaited(d, node_id)))
+		return;
 
 	/* A fence device acts on the machine, whether or not qdiskd runs there. */
 	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC)
@@ -270,7 +302,7 @@ static void operation_expire(struct daemon *d, const struct qd_state *s, uint32_
 {
 	const struct qd_peer *m = &s->peer[id - 1];
 
-	if (!fence_busy(&d->fence, id))
+	if (!fence_busy(&d->fence, id) || qd_has(d->fencing.news_only, id))
 		return;
 	if ((m->block_valid && m->block.incarnation != d->fencing.running[id - 1]) ||
 	    qd_fencing_left_to_master(s))
@@ -286,83 +318,5 @@ void fencing_track_peers(struct daemon *d, const struct qd_state *state)
 		life_update(&d->fencing.life[id - 1], m);
 		request_expire(d, id, m);
 		operation_expire(d, state, id);
-	}
-}
-
-/* ---- News that arrives while no operation runs ---- */
-
-/* Return true if this node is one of a pair, and its vote waits for the fencing of the peer. With the
- * disk, that happens if this node has not watched the peer fall silent, as after a hang. */
-static bool vote_awaits_fencing(const struct qd_state *s, uint32_t id)
-{
-	const struct qd_peer *m = &s->peer[id - 1];
-
-	if (qd_needs_first_hand_news(s, id))
-		return true;
-	if (qd_count(s->params.nodes) != 2 || s->cs.quorate || qd_has(s->cs.members, id))
-		return false;
-	return m->dead && !fenced_still(m);
-}
-
-/* Return true if Pacemaker has reported that fencing, and no operation is there to use the report. */
-static bool needed_news_is_unused(struct daemon *d, uint32_t id)
-{
-	const struct qd_state *s = &d->engine.state;
-	const struct news_item *news = &d->fence_news.fenced[id - 1];
-
-	if (d->config.fence != QD_FENCE_AUTO && d->config.fence != QD_FENCE_PACEMAKER)
-		return false;
-	if (!vote_awaits_fencing(s, id) || qd_peer_may_be_running(s, id))
-		return false;
-	if (s->starting.awaited || fence_busy(&d->fence, id))
-		return false;
-	return news_counts(d, id, news) && news_is_first_hand(d, id, news);
-}
-
-/* The peer may have returned while the helper ran. A success that does not prove a loss of power is
- * left to the next operation, which may have other means. */
-static void news_check_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
-{
-	struct daemon *d = arg;
-	const struct qd_state *s = &d->engine.state;
-	const uint32_t id = d->fencing.news_check.node_id;
-
-	(void)now_ms;
-	if (outcome != FENCE_POWERED_OFF || !needed_news_is_unused(d, id))
-		return;
-	log_line(LOG_NOTICE, "fence %s success", daemon_node_name(d, id));
-	returns_cover(&d->fencing.returns, id, s->cs.membership_count);
-	qd_engine_fenced(&d->engine, id, s->peer[id - 1].block.incarnation, QD_FENCE_SUCCESS,
-			 /* first_hand */ true);
-	status_refresh(d);
-}
-
-/* The task claims no quorum, so a success of sbd or of a watchdog proves nothing here. */
-static void news_check_start(struct daemon *d, uint32_t id)
-{
-	struct news_check *check = &d->fencing.news_check;
-	const struct fence_task task =
-		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
-
-	*check = (struct news_check){
-		.helper = { .on_message = fencing_on_message, .done = news_check_done, .arg = d },
-		.node_id = id,
-		.heard_ms = d->fence_news.fenced[id - 1].heard_ms,
-	};
-
-	/* If the helper cannot be started, the next operation still uses the news. */
-	(void)fence_helper_start(&check->helper, &d->runner, FENCE_TASK_ACCEPT, &task,
-				 daemon_now_ms());
-}
-
-void fencing_tick(struct daemon *d)
-{
-	const struct news_check *check = &d->fencing.news_check;
-
-	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
-		const bool is_new = d->fence_news.fenced[id - 1].heard_ms > check->heard_ms;
-
-		if (is_new && !check->helper.running && needed_news_is_unused(d, id))
-			news_check_start(d, id);
 	}
 }

@@ -43,13 +43,6 @@ struct peer_life {
 	uint64_t incarnation, heartbeat_ms; /* as last examined */
 };
 
-/** The latest check of what a success of Pacemaker proves; see fencing_tick(). */
-struct news_check {
-	struct fence_helper helper;
-	uint32_t node_id;
-	uint64_t heard_ms; /* identifies the news, which is checked only once */
-};
-
 /** The daemon's record of fencing. Arrays are at [node ID - 1]. All zero is the initial state. */
 struct fencing {
 	/* Incarnations. A node whose slot has not been read has the incarnation 0. */
@@ -59,11 +52,12 @@ struct fencing {
 		requested[QD_NODE_MAX]; /* the one that Pacemaker is still waiting for; 0 if none */
 	qd_mask superseded; /* the nodes whose running operation is no longer of interest */
 	qd_mask first_hand; /* the nodes for which a success of that operation is first-hand news */
+	qd_mask news_only;  /* the nodes for which the engine has not requested that operation */
+	uint64_t judged_ms[QD_NODE_MAX]; /* the heard_ms of the last news of fencing_judge_news() */
 	struct peer_life life[QD_NODE_MAX];
 	uint64_t confirmed_ms[QD_NODE_MAX]; /* see fencing_confirmed() */
 	struct requested_action action[QD_NODE_MAX];
 	struct node_returns returns;
-	struct news_check news_check;
 	struct fence_log_limit log_limit;
 };
 
@@ -93,11 +87,10 @@ bool fencing_may_be_outdated(struct daemon *d, uint32_t node_id);
 void fencing_on_news(struct daemon *d, uint32_t node_id);
 
 /**
- * Report to the engine that Pacemaker has fenced the peer of a pair, if this node's vote waits for
- * that and no operation runs. An operation might have to wait for this node's round and for the
- * fence device. This function switches no device, so it waits for neither. Call it at each tick.
+ * Start an operation that switches no device, if Pacemaker has reported a fencing for which this
+ * node waits, and no operation is there to take the news. Each report is judged in this way once.
  */
-void fencing_tick(struct daemon *d);
+void fencing_judge_news(struct daemon *d, uint32_t node_id);
 
 /** Return true if Pacemaker has reported a confirmation for the peer that still counts, and that is
  * newer than the last call of fencing_confirmed(). */

@@ -20,7 +20,7 @@ struct pacemaker_watch {
 	uint64_t changed_ms; /* when the CIB file or the membership last changed */
 	uint64_t moved_ms;   /* when a survey last found that nodes or services had changed */
 	qd_mask members;     /* corosync's members at that time */
-	qd_mask confirmed;   /* the nodes for which this daemon has ever accepted a confirmation */
+	qd_mask confirmed;   /* the nodes that end the startup wait only if they are not unclean */
 	bool watching;	     /* inotify reports changes of the CIB file */
 	bool missing_logged; /* the lack of that watch has been logged */
 	bool on_proxmox;     /* this is a node of Proxmox VE, so the surveys report its guests */

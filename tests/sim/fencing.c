@@ -61,10 +61,57 @@ bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id)
 	return true;
 }
 
+void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_t id)
+{
+	sim_fence_hit(w, id);
+	for_each_node (member, n->co.members & ~qd_bit(id)) {
+		struct sim_node *m = sim_by_id(w, member);
+		const struct qd_state *s = &m->d.engine.state;
+
+		m->news[id] = (struct sim_news){ .unused = m->running && m->group == n->group,
+						 .daemon_gen = m->daemon_gen,
+						 .incarnation = s->peer[id - 1].block.incarnation,
+						 .membership_count = s->cs.membership_count };
+	}
+}
+
+/* As in the daemon, news ends with a possible return of the node, but not with an unseen boot. */
+void sim_news_tick(struct sim_world *w, struct sim_node *n)
+{
+	const struct qd_state *s = &n->d.engine.state;
+
+	for_each_node (id, s->params.nodes) {
+		struct sim_news *news = &n->news[id];
+
+		if (news->daemon_gen != n->daemon_gen ||
+		    news->membership_count != s->cs.membership_count ||
+		    news->incarnation != s->peer[id - 1].block.incarnation)
+			news->unused = false;
+		if (!news->unused || qd_peer_being_fenced(&s->peer[id - 1]) ||
+		    !qd_awaits_power_loss(s, id))
+			continue;
+		news->unused = false;
+		sim_trace_add(w, n->id, "hears that Pacemaker has fenced node %llu", id, 0, 0);
+		n->absence[id].confirmed_at = w->now;
+		qd_engine_fenced(&n->d.engine, id, news->incarnation, QD_FENCE_SUCCESS,
+				 /* first_hand */ true);
+	}
+}
+
 void sim_confirmations_tick(struct sim_world *w, struct sim_node *n)
 {
-	for_each_node (id, w->setup.confirmations ? n->d.engine.state.starting.awaited : 0) {
-		if (!sim_by_id(w, id)->on && sim_rng_chance(&w->rng, 200))
+	const struct qd_state *s = &n->d.engine.state;
+
+	for_each_node (id, w->setup.confirmations ? s->params.nodes & ~qd_bit(n->id) : 0) {
+		const bool starts = qd_has(s->starting.awaited, id);
+
+		if (!starts && !qd_awaits_power_loss(s, id))
+			continue;
+		if (sim_by_id(w, id)->on || !sim_rng_chance(&w->rng, 200))
+			continue;
+		if (starts && sim_rng_chance(&w->rng, 500))
 			(void)sim_confirm(w, n, id); /* the administrator tries again later */
+		else
+			sim_pacemaker_fences(w, n, id);
 	}
 }

@@ -125,7 +125,11 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 void sim_request_fence(struct sim_world *w, struct sim_node *n);
 /** Run "qdisk-tool fence-ack" for node `id` on `n`. Returns false if the daemon refuses. */
 bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id);
-/** With sim_setup.confirmations, sometimes confirm a node for which `n` waits and which is off. */
+/** The Pacemaker of `n` cuts the power of node `id`, and reports that in its partition. */
+void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_t id);
+/** Give the engine those reports for which it waits, although it has not requested them. */
+void sim_news_tick(struct sim_world *w, struct sim_node *n);
+/** With sim_setup.confirmations, sometimes confirm or fence an awaited node that is off. */
 void sim_confirmations_tick(struct sim_world *w, struct sim_node *n);
 void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim);
 

@@ -40,7 +40,7 @@ static void operation_end(struct sim_world *w, struct sim_node *n)
 		return;
 	}
 	for_each_node (id, w->setup.fabric_fencing ? 0 : unclean_nodes(n))
-		sim_fence_hit(w, id);
+		sim_pacemaker_fences(w, n, id);
 	p->fenced |= unclean_nodes(n);
 }
 

@@ -53,6 +53,20 @@ bool qd_peer_awaited(const struct qd_state *s, uint32_t id)
 	return (peer->block.ext.flags & QD_EXT_VOTING) != 0;
 }
 
+bool qd_awaits_power_loss(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (qd_has(s->cs.members, id) || qd_peer_may_be_running(s, id))
+		return false;
+	if (qd_has(s->starting.awaited, id) || qd_needs_first_hand_news(s, id))
+		return true;
+
+	/* This node may not have watched the peer fall silent, as after a hang. */
+	return qd_count(s->params.nodes) == 2 && !s->cs.quorate && m->dead && !peer_fenced(m) &&
+	       !peer_fabric_fenced(m);
+}
+
 bool qd_fenced_elsewhere(const struct qd_state *s, uint32_t id, enum qd_fence_status status)
 {
 	const struct qd_peer *peer;

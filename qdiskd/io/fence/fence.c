@@ -75,7 +75,7 @@ static void job_finish(struct fence_job *job, enum fence_outcome outcome)
 			"fence %s abandoned: the node has returned, has already been fenced, or is left to the master; "
 			"a request that has already been sent may still take effect",
 			job->name);
-	else
+	else if (!job->news_only || outcome == FENCE_POWERED_OFF)
 		job_log(job, FENCE_MSG_END, "fence %s %s", job->name, fence_outcome_text(outcome));
 	job->state = FENCE_IDLE;
 	job->fence->done(job->fence->arg, job->node_id, fence_result_of(outcome));
@@ -175,6 +175,8 @@ static void job_continue(struct fence_job *job, enum fence_stage stage, uint64_t
 	}
 	for (job->stage = stage; job->stage != FENCE_STAGE_END && !job->dropped;
 	     job->stage = next_stage(job)) {
+		if (job->news_only && job->stage != FENCE_STAGE_ACCEPT)
+			break;
 		if (stage_start(job, now_ms))
 			return;
 		job->failed = true;
@@ -228,7 +230,8 @@ static void on_helper_message(void *arg, enum fence_msg kind, const char *text)
 
 static void job_begin(struct fence_job *job, uint64_t now_ms)
 {
-	job_log(job, FENCE_MSG_BEGIN, "fencing node %s", job->name);
+	if (!job->news_only)
+		job_log(job, FENCE_MSG_BEGIN, "fencing node %s", job->name);
 	job->state = FENCE_RUNNING;
 	job->started_ms = now_ms;
 	job_continue(job, first_stage(job), now_ms);
@@ -274,8 +277,9 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 	if (!qd_bit(node_id) || !f->defaults.config)
 		return -EINVAL;
 	job = &f->job[node_id - 1];
-	if (job->state != FENCE_IDLE)
+	if (job->state != FENCE_IDLE && !job->news_only)
 		return -EBUSY;
+	fence_helper_cancel(&job->helper, f->runner);
 	*job = (struct fence_job){
 		.fence = f,
 		.state = FENCE_QUEUED,
@@ -284,6 +288,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 		.leave_off = seen && seen->leave_off,
 		.has_quorum = seen && seen->has_quorum,
 		.dropped_by_quorum = seen && seen->dropped_by_quorum,
+		.news_only = seen && seen->news_only,
 		.was_pending = seen && seen->was_pending
 	};
 	victim = qd_config_node_of(f->defaults.config, node_id);

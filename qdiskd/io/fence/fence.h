@@ -11,6 +11,7 @@
  *	3. Ask Pacemaker to fence the node.
  *
  * News that Pacemaker has fenced the node takes the place of the remaining stages; see fence_heard().
+ * If no operation is there to take the news, the daemon starts one with fence_seen.news_only.
  *
  * A running agent is never killed before its timeout, because that could leave the node powered
  * off between the two halves of a reboot. See qdisk-protocol(7), "Fencing". */
@@ -63,7 +64,7 @@ struct fence_job {
 	uint64_t started_ms;	      /* CLOCK_BOOTTIME */
 	bool leave_off, has_quorum;   /* see struct fence_seen */
 	bool dropped_by_quorum;	      /* likewise */
-	bool was_pending;	      /* likewise */
+	bool was_pending, news_only;  /* likewise */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
 	bool awaited;		      /* Pacemaker is waiting for it; see fence_awaited() */
@@ -118,10 +119,11 @@ struct fence_seen {
 	/* Corosync has dropped the node, and the quorum disk has given quorum to this partition
 	 * alone. Pacemaker then fences the node of its own accord, and the daemon will hear of it. */
 	bool dropped_by_quorum;
+	bool news_only; /* switch no device, and only judge the news of fence_heard() */
 };
 
 /**
- * Queue a fencing operation.
+ * Queue a fencing operation. It replaces one with `news_only`, whose result is then not reported.
  *
  * @param seen  is copied; may be NULL
  * @return 0; -EBUSY if an operation for this node has not ended; -EINVAL if the ID is not in

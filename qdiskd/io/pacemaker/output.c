@@ -159,6 +159,7 @@ int pacemaker_cluster_read(const char *xml, size_t size, const struct cib *cib,
 	if (!options || nodes_read(root, &ret->nodes) != 0)
 		return -EBADMSG;
 	ret->freezes = clusterconf_is(options, "no-quorum-policy", "freeze");
+	ret->ignores_quorum = clusterconf_is(options, "no-quorum-policy", "ignore");
 	ret->maintenance_mode = clusterconf_is(options, "maintenance-mode", "true");
 	ret->fencing_disabled = clusterconf_is(options, "stonith-enabled", "false") ||
 				clusterconf_is(options, "fencing-enabled", "false");

@@ -37,8 +37,8 @@ struct pacemaker_nodes {
 struct pacemaker_cluster {
 	bool maintenance_mode;
 	bool fencing_disabled;
-	bool freezes; /* no-quorum-policy is "freeze" */
-	bool busy;    /* an operation of a resource, such as its start or stop, is in progress */
+	bool freezes, ignores_quorum; /* no-quorum-policy is "freeze", or "ignore" */
+	bool busy; /* an operation of a resource, such as its start or stop, is in progress */
 	struct pacemaker_nodes nodes;
 	qd_mask unmanaged; /* the node itself is in maintenance */
 	qd_mask no_device; /* no enabled fence device is configured for the node */

@@ -147,6 +147,34 @@ SCENARIO(only_the_administrator_ends_the_wait_if_startup_fencing_is_ruled_out)
 	}
 }
 
+SCENARIO(fencing_by_hand_ends_the_wait)
+{
+	for (uint32_t nodes = 2; nodes <= 3; nodes++) {
+		node_1_starts_after_a_stop(w, setup_of(nodes));
+		for (uint32_t id = 2; id <= nodes; id++) {
+			node_1_waits(w, 2 * DELAY_MS);
+			sim_pacemaker_fences(w, &w->node[0], id);
+		}
+		start_with_fencings(w, 1, 0);
+	}
+}
+
+SCENARIO(fencing_by_hand_does_not_end_the_wait_for_newer_data)
+{
+	struct sim_setup s = setup_of(2);
+
+	s.wait_for_last = true;
+	sim_stage(w, s);
+	stop(w, &w->node[0]);
+	sim_stage_wait(w, 30000);
+	stop(w, &w->node[1]);
+	start(w, &w->node[0]);
+	node_1_waits(w, 30000);
+	sim_pacemaker_fences(w, &w->node[0], 2);
+	node_1_waits(w, 2 * DELAY_MS);
+	EXPECT(w->node[0].d.engine.state.peer[1].fenced, "node 1 has not heard of the fencing");
+}
+
 /* The slot then shows the incarnation that the daemon has known since before the restart. */
 SCENARIO(confirmation_still_counts_when_the_slot_becomes_readable_again)
 {

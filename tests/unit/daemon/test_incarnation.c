@@ -16,7 +16,7 @@ enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 
 static struct daemon d;
 static struct qd_peer *const n2 = &d.engine.state.peer[1];
-static bool agent_runs, dropped, left_off;
+static bool agent_runs, dropped, left_off, news_only;
 static unsigned agents_started, checks_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
 static bool credited_first_hand;
@@ -47,10 +47,13 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 	(void)f, (void)node_id;
 	left_off = seen->leave_off;
 	news = FENCE_NEWS_NONE;
-	assert_false(agent_runs);
+	assert_true(!agent_runs || news_only);
 	assert_false(d.fence_monitor.helper.running);
 	agent_runs = true;
-	agents_started++;
+	news_only = seen->news_only;
+	assert_false(news_only && seen->has_quorum);
+	checks_started += news_only;
+	agents_started += !news_only;
 	return 0;
 }
 
@@ -91,16 +94,11 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner)
 	helper->running = false;
 }
 
+/* The remaining stubs only satisfy the linker. */
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
 {
-	(void)runner, (void)now_ms;
-	assert_string_equal(name, FENCE_TASK_ACCEPT);
-	assert_false(task->has_quorum);
-	is(task->node_id, 2);
-	assert_string_equal(task->name, "n2");
-	helper->running = true;
-	checks_started++;
+	(void)helper, (void)runner, (void)name, (void)task, (void)now_ms;
 	return 0;
 }
 
@@ -112,7 +110,6 @@ struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id
 	};
 }
 
-/* The remaining stubs only satisfy the linker. */
 void qd_engine_maintenance(struct qd_engine *engine, uint32_t seconds)
 {
 	(void)engine, (void)seconds;
@@ -437,7 +434,6 @@ static void later(void)
 	clock_ms += 10000;
 	cycle();
 	fence_news_tick(&d, fencing_on_news);
-	fencing_tick(&d);
 	control_tick(&d);
 }
 
@@ -660,15 +656,8 @@ static void news_is_checked(void)
 	waiting_for_a_round();
 	reported(LISTENER_FENCED);
 	is(checks_started, 1);
+	is(news, FENCE_NEWS_FENCED);
 	is(credited, 0);
-}
-
-static void check_ends(enum fence_outcome outcome)
-{
-	struct fence_helper *helper = &d.fencing.news_check.helper;
-
-	helper->running = false;
-	helper->done(helper->arg, outcome, clock_ms);
 }
 
 static void success_is_not_checked(void)
@@ -677,33 +666,73 @@ static void success_is_not_checked(void)
 	is(checks_started, 0);
 }
 
-CASE(needed_news_counts_without_an_operation, news_is_checked, check_ends(FENCE_POWERED_OFF),
+CASE(needed_news_counts_without_an_operation, news_is_checked, agent_ends(QD_FENCE_SUCCESS),
      is(credited, FAILED_ONE), assert_true(credited_first_hand), is(agents_started, 0),
      assert_false(fencing_may_be_outdated(&d, 2)))
 CASE(success_without_a_loss_of_power_is_left_to_an_operation, news_is_checked,
-     check_ends(FENCE_SUCCEEDED), is(credited, 0), fencing_uses(FENCE_NEWS_FENCED))
+     agent_ends(QD_FENCE_FABRIC), is(credited, 0), fencing_uses(FENCE_NEWS_FENCED))
 CASE(each_success_is_checked_once_and_in_turn, news_is_checked, reported(LISTENER_FENCED),
-     is(checks_started, 1), check_ends(FENCE_FAILED), later(), is(checks_started, 2),
-     check_ends(FENCE_CUT_OFF), later(), is(checks_started, 2), is(credited, 0))
+     is(checks_started, 1), agent_ends(QD_FENCE_FAILED), later(), is(checks_started, 2),
+     agent_ends(QD_FENCE_FABRIC), later(), is(checks_started, 2), is(credited, 0))
 CASE(return_during_the_check_voids_the_news, news_is_checked, n2_joins_and_leaves(),
-     check_ends(FENCE_POWERED_OFF), is(credited, 0))
+     agent_ends(QD_FENCE_SUCCESS), is(credited, 0))
 CASE(sign_of_life_during_the_check_voids_the_news, news_is_checked, n2->last_traffic_ms = clock_ms,
-     check_ends(FENCE_POWERED_OFF), is(credited, 0))
-CASE(operation_that_starts_during_the_check_takes_the_news, news_is_checked,
-     fencing_request(&d, 2, FAILED_ONE), is(news, FENCE_NEWS_FENCED), check_ends(FENCE_POWERED_OFF),
-     is(credited, 0))
+     agent_ends(QD_FENCE_SUCCESS), is(credited, 0))
+
+TEST(operation_that_starts_during_the_check_takes_the_news, news_is_checked)
+{
+	fencing_request(&d, 2, FAILED_ONE);
+	is(agents_started, 1);
+	is(news, FENCE_NEWS_FENCED);
+	agent_ends(QD_FENCE_FABRIC);
+	is(credited, FAILED_ONE);
+}
+
 CASE(old_operation_is_not_checked, waiting_for_a_round, old_operation_succeeds(),
      is(checks_started, 0))
 CASE(check_waits_for_the_heartbeat_to_time_out, waiting_for_a_round, n2->missed = 0,
      success_is_not_checked(), n2->missed = 99, later(), is(checks_started, 1))
-CASE(success_does_not_end_the_startup_wait, waiting_for_a_round,
-     d.engine.state.starting.awaited = qd_bit(2), success_is_not_checked())
-CASE(success_is_checked_only_if_qdiskd_may_fence_through_pacemaker, waiting_for_a_round,
-     d.config.fence = QD_FENCE_AGENTS, success_is_not_checked(), d.config.fence = QD_FENCE_OFF,
-     success_is_not_checked(), d.config.fence = QD_FENCE_PACEMAKER, later(), is(checks_started, 1))
 CASE(operation_from_the_moment_of_a_return_is_not_checked, waiting_for_a_round, later(),
      listener_reports(LISTENER_FENCED, d.fencing.life[1].returned_ms, clock_ms),
      is(checks_started, 0))
+
+TEST(fencing_of_an_awaited_node_counts_once_the_controller_knows_of_it, n2_is_awaited)
+{
+	d.engine.state.starting.newer = qd_bit(2);
+	reported(LISTENER_FENCED);
+	assert_true(d.pacemaker.outdated);
+	survey_shows(N1, qd_bit(2));
+	survey_shows(0, 0);
+	is(checks_started, 0);
+	survey_shows(N1, 0);
+	is(checks_started, 1);
+	agent_ends(QD_FENCE_SUCCESS);
+	is(credited, FAILED_ONE);
+	is(d.pacemaker.confirmed, qd_bit(2));
+	assert_false(d.engine.state.starting.data_accepted);
+}
+
+TEST(only_an_administrator_may_run_the_methods_for_a_silent_awaited_node, n2_is_awaited)
+{
+	struct qd_state *s = &d.engine.state;
+
+	d.config.node_count = d.config.node[0].method_count = 1;
+	d.config.node[0].node_id = 2;
+	s->role = QD_STATE_NONE;
+	s->master = 0;
+	s->cs.quorate = false;
+	d.pacemaker.survey.cluster.ignores_quorum = true;
+	replies("fence n2 5", "later ");
+	d.pacemaker.survey.cluster.ignores_quorum = false;
+	n2->missed = 0;
+	replies("fence n2 5", "later ");
+	n2->missed = 99;
+	replies("fence n2 5", "yours ");
+	is(d.pacemaker.confirmed, qd_bit(2));
+	s->starting.awaited = 0;
+	n2->dead = true;
+	replies("fence n2 5", "later ");
+}
 
 /* This node has the disk and needs no first-hand news, but has lost quorum while it hung. */
 static void back_from_a_hang(void)
@@ -714,7 +743,7 @@ static void back_from_a_hang(void)
 }
 
 CASE(news_counts_without_an_operation_after_a_hang, back_from_a_hang, reported(LISTENER_FENCED),
-     is(checks_started, 1), check_ends(FENCE_POWERED_OFF), is(credited, FAILED_ONE))
+     is(checks_started, 1), agent_ends(QD_FENCE_SUCCESS), is(credited, FAILED_ONE))
 CASE(node_with_the_disk_first_declares_the_peer_dead, back_from_a_hang, n2->dead = false,
      success_is_not_checked())
 CASE(quorate_node_leaves_the_news_to_an_operation, back_from_a_hang,

@@ -208,6 +208,43 @@ CASE(confirmation_ends_a_pending_operation_whatever_the_devices, setup,
      fence_heard(&fence, 2, FENCE_NEWS_CONFIRMED), ends(QD_FENCE_SUCCESS),
      lacks(calls(), "--reboot"))
 
+static void news_only_begins(void)
+{
+	setup();
+	with_a_method();
+	is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .news_only = true }), 0);
+	heard();
+}
+
+TEST(unrequested_operation_reports_a_loss_of_power, news_only_begins)
+{
+	ends(QD_FENCE_SUCCESS);
+	lacks(notes, "fencing node");
+}
+
+TEST(unrequested_operation_switches_no_device, news_only_begins)
+{
+	cib_write("", DEVICE("f", "fence_liar", ""));
+	file("n2:fence_liar", 0644, "");
+	ends(QD_FENCE_FAILED);
+	lacks(calls(), "fence_test");
+}
+
+TEST(unrequested_operation_needs_permission_to_fence_through_pacemaker, news_only_begins)
+{
+	config.fence = QD_FENCE_AGENTS;
+	ends(QD_FENCE_UNDEFINED);
+	lacks(calls(), "fence_test");
+}
+
+TEST(request_replaces_an_unrequested_operation, news_only_begins)
+{
+	fence_dispatch(&fence, now_ms());
+	begin();
+	ends(QD_FENCE_SUCCESS);
+	has(calls(), "fence_test");
+}
+
 /* The node might stay off if its agent were killed. */
 TEST(news_does_not_interrupt_a_running_method, setup)
 {

@@ -148,6 +148,39 @@ two_of_four_nodes_wait_when_pacemaker_restarts_on_both() {
 	node_blocked 2 1,2
 }
 
+# ---- The administrator fences the awaited node. The second scenario continues the first. ----
+
+# fences_by_hand NODE PEER: do what "pcs stonith fence" does. The peer starts no cluster software.
+fences_by_hand() {
+	await 90 has_dc "$1"
+	await 30 status_explains_wait "$1"
+	is_passive "$1"
+	node_exec "$1" stonith_admin --reboot "n$2"
+	await 30 node_died "$2" "$since" power
+	await 60 node_on "$2"
+}
+
+fencing_by_hand_ends_the_wait() {
+	software_stop 2 1
+	software_start 1
+	fences_by_hand 1 2
+	await 90 served_by 1
+	pacemaker_is_idle
+	power_requests_are n2
+}
+
+fencing_by_hand_does_not_end_the_wait_for_newer_data() {
+	local successes
+	software_stop 1
+	software_start 2
+	successes=$(log_count 2 "fence n1 success")
+	fences_by_hand 2 1
+	await 60 log_grown 2 "fence n1 success" "$successes"
+	steadily 15 node_blocked 2 2
+	node_exec 2 qdisk-tool status | tr -s '\n ' ' ' | grep -q 'newer data'
+	refute server_pid 2
+}
+
 # ---- With a short startup_fence_delay. Each scenario continues the previous one. ----
 
 peer_that_never_arrives_is_fenced_after_the_delay() {
@@ -240,6 +273,10 @@ part_pair() {
 	scenario first_node_waits_for_its_stopped_peer
 	scenario node_with_an_older_cib_waits_for_its_stopped_peer
 	scenario faster_server_waits_after_a_power_failure
+	has_disk || return 0
+	scenario fencing_by_hand_ends_the_wait
+	[ "$kind" != conf ] || return 0 # with cluster.conf, wait_for_last is off by default
+	scenario fencing_by_hand_does_not_end_the_wait_for_newer_data
 }
 
 part_three() {
