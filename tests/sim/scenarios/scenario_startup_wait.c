@@ -195,6 +195,22 @@ SCENARIO(confirmation_still_counts_when_the_slot_becomes_readable_again)
 	start_with_fencings(w, 1, 0);
 }
 
+SCENARIO(confirmation_still_counts_when_the_slot_turns_out_to_be_empty)
+{
+	struct sim_node *n = &w->node[0];
+	struct sim_setup s = setup_of(2);
+
+	s.outage_mode = false;
+	node_1_boots_after_a_power_failure(w, s);
+	sim_disk_format(w, 0, 0, /* wipe */ true);
+	sim_disk_blind(w, n, 2);
+	node_1_waits(w, 10000);
+	EXPECT(sim_confirm(w, n, 2), "the confirmation is refused");
+	sim_stage_wait(w, 100);
+	sim_disk_unblind(w, n);
+	start_with_fencings(w, 1, 0);
+}
+
 SCENARIO(delay_of_0_turns_both_waits_off)
 {
 	struct sim_setup s = setup_of(2);
