@@ -15,7 +15,8 @@
  *   3. Vote. A cast passes only with a grant.
  *   4. Release. The mark is cleared when corosync provably no longer counts the vote.
  *   5. Expire. Peers ignore a mark whose block has not changed for vote_expiry_wait. If corosync
- *      may still count the vote shortly before that, the guard has it killed.
+ *      may still count the vote shortly before that, the guard has it killed. Rule 6 has the only
+ *      exception.
  *
  * The check covers every slot on the disk, and not only those of the configured nodes, because this
  * node may have missed the addition of another one.
@@ -27,7 +28,8 @@
  *      peer's daemon has ended since its own began. A new daemon may itself be the successor of the one
  *      that was stopped. It therefore gets no grant apart from its peer until it is "released", either
  *      by such news of its own, or by a block of the peer that names its incarnation. The peer gives
- *      up its news before it writes that block.
+ *      up its news before it writes that block. No timeout ends that wait, so the vote of the last
+ *      node has no deadline while a cast would pass; see qd_guard_unrivaled().
  *   7. Majority. A node becomes ready only if no mark may belong to a minority. It may then vote in
  *      any majority. A minority gets no grant while a node outside it has the flag and is not fenced.
  *
@@ -340,6 +342,13 @@ bool qd_guard_outage_ready(const struct qd_guard *guard, const struct qd_params 
 
 /** Return true if outage mode allows a cast in the current membership, with or without the disk. */
 bool qd_guard_outage_grant(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Return true if no other node could take the vote over, so that a stall or a pause is no reason to
+ * end it by force. That holds for a node of a pair that is alone and considers its peer stopped,
+ * unless it has a watchdog or params->keeps_vote_deadline is set.
+ */
+bool qd_guard_unrivaled(const struct qd_guard *guard, const struct qd_params *params);
 
 /**
  * Get the nodes outside the membership that may be voting in outage mode. No cast passes while there

@@ -9,15 +9,15 @@
  * not read or write, so every daemon may start without the disk.
  *
  * The rest of the guard is reduced to what guard.pml proves. In particular, a mark outlasts every vote
- * that was cast before its block reached the disk. A view stays quorate after the membership has
- * changed, until the node casts or withdraws.
+ * that was cast before its block reached the disk, unless the node is unrivaled (pair.pml). A view
+ * stays quorate after the membership has changed, until the node casts or withdraws.
  *
  * BROKEN(x) and CODE(f) are as in guard.pml; see outage_lockstep.c. REACH(x, test) marks a state that
  * check.sh expects Spin to find. */
 
 /* What can happen to a node. A configuration gives each node some of these features. */
 mtype = { two, three, four, votes, uses_disk, drops_flag, toggles, slow_writes, slow_reads, bad_slots, ages,
-	  fences, reboots, daemon_restarts, leaves, slow_leaves, writes_record };
+	  fences, reboots, daemon_restarts, leaves, slow_leaves, writes_record, watchdog };
 mtype = { /* Both sizes. */
 	  flag_read_back, flag_ends_readiness, list_ends_readiness, blockers_revoke, mark_covers_vote,
 	  inherit_unmarked_vote, both_rules_block,
@@ -27,6 +27,7 @@ mtype = { /* Both sizes. */
 	  release_ends_news, release_ends_memory, leave_needs_round_trip, leave_needs_registration,
 	  record_needs_leave, record_lists_node, record_has_no_mark, record_ends_casts,
 	  record_ends_memory, memory_needs_absence, memory_needs_same_ring, memory_needs_registration,
+	  deadline_without_news, deadline_with_peer, deadline_with_watchdog,
 	  /* A majority. */
 	  ready_first, half_is_no_majority, minority_waits, no_minority_mark, member_marks_count,
 	  unreadable_hides_flag, unreadable_hides_mark, same_lists, peer_list_counts, fencing_ends,
@@ -35,7 +36,8 @@ mtype = { /* Both sizes. */
 	  fenced_slot_readable,
 	  /* States that must be reachable. */
 	  vote_without_any_read, vote_after_leave, vote_after_record, vote_from_memory,
-	  vote_after_release, vote_in_majority, vote_in_half, vote_after_fencing };
+	  vote_after_release, vote_in_majority, vote_in_half, vote_after_fencing,
+	  vote_outlasts_mark };
 hidden int features[2], memberships[2], broken;
 #define has(k, feature)	(features[k] >> feature & 1)
 #define BROKEN(rule)	(broken == rule)
@@ -86,7 +88,7 @@ Node nodes[2];
 Slot disk[2];
 byte i, choice;			/* the current event: its node, and its input */
 bit wants_cast, b_has_voted;
-hidden byte goal_is_unreachable, casts, blocked, by_outage, shows_ready;
+hidden byte goal_is_unreachable, casts, blocked, by_outage, shows_ready, spared, has_watchdog;
 hidden Block blank;
 #define g		guards[i]
 #define cs		corosyncs[i]
@@ -113,6 +115,7 @@ hidden Block blank;
 #define outage_grant	(is_pair -> is_ready && pair_grant : (is_ready || BROKEN(ready_first)) && majority_grant)
 #define is_blocked	(outside && (pair_blocks || \
 			 (majority_blocks && !(may_vote_in_pair && BROKEN(both_rules_block)))))
+#define no_deadline	(unrivaled && !is_blocked && !g.left_peer)
 
 inline revoke() { g.checked = 0; g.given = 0; g.alone = 0 }
 
@@ -181,6 +184,7 @@ inline observe_result() {
 inline decide() {
 	apply_shutdown_record(); apply_memory();
 	blocked = is_blocked; by_outage = outage_grant; shows_ready = is_ready;
+	spared = no_deadline; has_watchdog = has(i, watchdog);
 	when(blocked && !BROKEN(blockers_revoke), revoke());
 	casts = !blocked && (by_outage || g.given) && (!g.left_peer || BROKEN(record_ends_casts));
 	when(!has(i, votes), cs.vote = casts * cs.members);
@@ -275,6 +279,7 @@ inline check_goals() {
 	REACH(vote_after_record, votes_alone(0) && guards[0].stopped && guards[0].peer.leaving);
 	REACH(vote_from_memory, i == 0 && votes_alone(0) && g.stopped && !g.has_read && !g.fenced);
 	REACH(vote_after_release, b_has_voted && votes_alone(0) && !guards[0].stopped);
+	REACH(vote_outlasts_mark, votes_alone(0) && disk[0].expired && !corosyncs[0].unmarked);
 	REACH(vote_in_majority, cs.vote && !g.given && outside && by_outage);
 	REACH(vote_in_half, cs.vote && outside && !g.fenced && guards[1 - i].ready && count(cs.members) == 2);
 	REACH(vote_after_fencing, cs.vote == me && g.peer.flag)
@@ -304,11 +309,13 @@ end:	do
 		:: idle -> option(1, has(i, bad_slots) && !hidden_boot);
 			d_step { read_begins(); when(!has(i, slow_reads), observe_read(); io_ends()) }
 
-		/* The disk. A mark expires only when its node has no grant, and no vote that the mark covers. */
+		/* The disk. A mark expires only when its node has no grant, and no vote that the mark covers.
+		 * A vote without a deadline goes on counting, as it does in a stalled corosync. */
 		:: n.writing -> if :: choice = 3 :: choice = 1 :: choice = 0 fi;
 			d_step { write_ends((choice % 2), (choice / 2)) }
 		:: d_step { n.reading -> observe_read(); io_ends() }
-		:: d_step { has(i, ages) && !n.writing && !own.expired && (!cs.vote || cs.unmarked || !has(i, votes)) ->
+		:: d_step { has(i, ages) && !n.writing && !own.expired &&
+			    (!cs.vote || cs.unmarked || !has(i, votes) || no_deadline) ->
 			own.expired = 1; revoke(); CODE(mark_expires()) }
 
 		/* The configuration. */

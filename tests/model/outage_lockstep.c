@@ -3,9 +3,9 @@
  * Run the guard's C code in lock step with outage.pml, as lockstep.c does for guard.pml.
  *
  * Each event of the model is passed to the public functions of the guard. After every event, the code
- * must agree with the model on readiness, both grants, the blockers, the verdict on a cast, and the
- * counted views. It must also write the same blocks. The blocks that it reads, and the memory that it
- * recalls, are the ones that the code itself has produced.
+ * must agree with the model on readiness, both grants, the blockers, the verdicts on a cast and on
+ * a stall, and the counted views. It must also write the same blocks. The blocks that it reads, and
+ * the memory that it recalls, are the ones that the code itself has produced.
  */
 #include <stddef.h>
 
@@ -297,6 +297,18 @@ static void lockstep_withdraw(void)
 	corosync_observe(/* withdrawn */ true);
 }
 
+/* Return true if the guard would kill a corosync that stalled from now until after the deadline. */
+static bool stall_is_fatal(void)
+{
+	static struct qd_guard stalled;
+	const struct qd_guard_request request = { .wish = QD_GUARD_LEAVE_UNCHANGED };
+
+	memcpy(&stalled, GUARD, offsetof(struct qd_guard, peer[ALL_NODES]));
+	stalled.cs.stalled = true;
+	return qd_guard_decide(&stalled, PARAMS, &request, NODE.now_ms + EXPIRY_MS) ==
+	       QD_GUARD_KILL_EXPIRED;
+}
+
 static void lockstep_decide(void)
 {
 	const struct qd_guard *guard = GUARD;
@@ -314,5 +326,7 @@ static void lockstep_decide(void)
 	EXPECT(qd_has(qd_guard_outage_blockers(guard, PARAMS), PEER_ID), blocked);
 	EXPECT(qd_guard_granted(guard, NODE.now_ms), SPEC.given);
 	EXPECT(guard->counted.any ? guard->counted.common : NO_MARK, SPEC.counted);
+	PARAMS->watchdog = has_watchdog;
+	EXPECT(stall_is_fatal(), SPEC.counted != NO_MARK && !spared);
 	NODE.memory = qd_guard_memory(guard, PARAMS);
 }

@@ -50,6 +50,13 @@ bool qd_guard_outage_grant(const struct qd_guard *g, const struct qd_params *p)
 	return qd_is_majority(g->cs.members, p->nodes);
 }
 
+bool qd_guard_unrivaled(const struct qd_guard *g, const struct qd_params *p)
+{
+	if (p->watchdog || p->keeps_vote_deadline || !is_pair(p->nodes))
+		return false;
+	return g->cs.members == qd_bit(p->node_id) && qd_guard_outage_grant(g, p);
+}
+
 /* Return true if the peer may be voting as one of a pair, should it consider this node stopped. */
 static bool may_vote_in_pair(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
 {

@@ -178,13 +178,16 @@ static bool late_cast_lingers(struct qd_guard *g, const struct qd_params *p, boo
 		now_ms);
 }
 
-/* Return the reason for killing corosync, or QD_GUARD_NOTHING. `casts` tells whether a cast passes
- * in this step. */
+/* Return the reason for killing corosync, or QD_GUARD_NOTHING. `barred` tells whether no grant
+ * would let a cast pass, and `casts` whether one passes in this step. */
 static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_params *p,
-					  const struct qd_guard_request *request, bool casts,
-					  uint64_t now_ms)
+					  const struct qd_guard_request *request, bool barred,
+					  bool casts, uint64_t now_ms)
 {
-	if (mark_expires_with_vote(g, p, now_ms))
+	/* A vote that could be cast anew at any time does no harm by lasting. */
+	const bool has_deadline = barred || !qd_guard_unrivaled(g, p);
+
+	if (has_deadline && mark_expires_with_vote(g, p, now_ms))
 		return QD_GUARD_KILL_EXPIRED;
 	if (late_cast_lingers(g, p, casts, now_ms))
 		return QD_GUARD_KILL_LATE;
@@ -296,7 +299,7 @@ enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params
 	barred = marks_are_insufficient(g, p, request, now_ms);
 	casts = request->wish == QD_GUARD_CAST && !barred &&
 		(qd_guard_outage_grant(g, p) || qd_guard_granted(g, now_ms));
-	kill = kill_verdict(g, p, request, casts, now_ms);
+	kill = kill_verdict(g, p, request, barred, casts, now_ms);
 	if (kill != QD_GUARD_NOTHING || g->cs.stalled)
 		return kill;
 	if (casts)

@@ -591,6 +591,16 @@ static void resolve_resets(const struct qd_config *c, struct qd_params *p)
 	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
 }
 
+/* Return true if a node has an <unfence> section, which indicates storage fencing. */
+static bool has_unfencing(const struct qd_config *c)
+{
+	for (uint32_t i = 0; i < c->node_count; i++) {
+		if (c->node[i].unfence_count)
+			return true;
+	}
+	return false;
+}
+
 static void check_fencing(struct resolver *l)
 {
 	const struct qd_params *p = l->params;
@@ -634,6 +644,8 @@ static void resolve_policy(struct resolver *l)
 	p->startup_fence_delay_ms =
 		or_default(c->startup_fence_delay_ms, STARTUP_FENCE_DELAY_DEFAULT_MS);
 	resolve_resets(c, p);
+	p->keeps_vote_deadline =
+		l->cs_config->proxmox || l->cs_config->sbd_watchdog_ms || has_unfencing(c);
 	p->fencing = c->fence != QD_FENCE_OFF;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);

@@ -327,6 +327,10 @@ void self_fence_check(struct qd_state *s, const struct qd_input *in, struct qd_a
 	if (s->finished || !s->liveness.last_write_ms || survivor_lease_valid(s, now_ms))
 		return;
 
+	/* Nor does either apply to the last node of a pair, whose peer waits for its release. */
+	if (qd_guard_unrivaled(&s->guard, &s->params))
+		return;
+
 	/* End the view if the vote has outlasted its lifetime. Otherwise self-fence if no peer has
 	 * had evidence of this node for too long, except during a disk outage. */
 	if (vote_outlasts_lifetime(s, now_ms))

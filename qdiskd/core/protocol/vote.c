@@ -425,6 +425,10 @@ static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
 		s->vote.stalled_ms = now_ms;
 	if (!s->vote.stalled_ms || !qd_guard_voting(&s->guard))
 		return false;
+
+	/* No partition is waiting. That changes when the peer returns and this node releases it. */
+	if (qd_guard_unrivaled(&s->guard, &s->params))
+		return false;
 	return check_deadline(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms);
 }
 

@@ -113,6 +113,68 @@ static void release_peer(void)
 	qd_guard_stamp(&guard, &params, &stamped, now);
 }
 
+/* ---- The last node ---- */
+
+/* The survivor's corosync has stalled with the vote, and has been spared at the mark's deadline. */
+static void overdue(void)
+{
+	survivor();
+	cast_passes();
+	accept_vote();
+	cs.stalled = true;
+	now += EXPIRY_WAIT;
+	observe();
+	is(leave(), QD_GUARD_NOTHING);
+}
+
+TEST(last_node_casts_again_after_a_stall, overdue)
+{
+	cs.stalled = false;
+	observe();
+	cast_passes();
+}
+
+TEST(deadline_returns_with_release_of_peer, overdue)
+{
+	peer_returns();
+	release_peer();
+	is(leave(), QD_GUARD_KILL_EXPIRED);
+}
+
+TEST(deadline_stays_without_outage_mode, overdue)
+{
+	allow(false);
+	is(leave(), QD_GUARD_KILL_EXPIRED);
+}
+
+TEST(deadline_stays_if_fencing_may_not_cut_the_power, overdue)
+{
+	params.keeps_vote_deadline = true;
+	is(leave(), QD_GUARD_KILL_EXPIRED);
+}
+
+TEST(deadline_stays_if_no_cast_would_pass, overdue)
+{
+	request.forbidden = true;
+	is(leave(), QD_GUARD_KILL_EXPIRED);
+}
+
+TEST(deadline_stays_in_cluster_of_one_node, alone)
+{
+	nodes_set(N1);
+	announce_outage_mode();
+	assert_true(has_outage_grant());
+	assert_false(qd_guard_unrivaled(&guard, &params));
+}
+
+TEST(late_cast_kills_corosync_of_last_node, overdue)
+{
+	cs.stalled = false;
+	cs.stale_cast_late = true;
+	begin_sync(N1);
+	is(cast(), QD_GUARD_KILL_STALE);
+}
+
 /* ---- Fencing ---- */
 
 CASE(pair_is_ready_from_the_start, alone_without_disk, is(is_ready(), true))

@@ -358,6 +358,18 @@ TEST(outage_mode_is_enabled_by_default_if_all_nodes_have_power_fencing, two)
 	}
 }
 
+TEST(vote_keeps_its_deadline_with_proxmox_sbd_or_storage_fencing, two)
+{
+	config.outage_mode = 1;
+	for (uint32_t i = 0; i < 4; i++) {
+		cs_config.proxmox = i == 1;
+		cs_config.sbd_watchdog_ms = i == 2 ? 600000 : 0;
+		config.node[1].unfence_count = i == 3;
+		assert_accepted();
+		assert_int_equal(params.keeps_vote_deadline, i > 0);
+	}
+}
+
 CASE(outage_mode_needs_fencing, two, config.outage_mode = 1, config.fence = QD_FENCE_OFF,
      assert_rejected("outage_mode", "needs fencing"))
 
