@@ -199,6 +199,11 @@ static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_pa
 	if (g->cs.stalled)
 		return QD_GUARD_NOTHING;
 
+	/* Corosync may form a new membership after a stall. An older cast adds nothing to one that
+	 * passes there and needs no timer. */
+	if (casts && !has_deadline)
+		return QD_GUARD_NOTHING;
+
 	/* A late cast has reached the next membership. No timer would ever expire it there. */
 	if (g->cs.stale_cast_late && !answered(g))
 		return QD_GUARD_KILL_STALE;

@@ -167,12 +167,13 @@ TEST(deadline_stays_in_cluster_of_one_node, alone)
 	assert_false(qd_guard_unrivaled(&guard, &params));
 }
 
-TEST(late_cast_kills_corosync_of_last_node, overdue)
+TEST(late_cast_kills_corosync_of_last_node_unless_it_casts_again, overdue)
 {
 	cs.stalled = false;
 	cs.stale_cast_late = true;
 	begin_sync(N1);
-	is(cast(), QD_GUARD_KILL_STALE);
+	is(withdraw(), QD_GUARD_KILL_STALE);
+	cast_passes();
 }
 
 /* ---- Fencing ---- */
