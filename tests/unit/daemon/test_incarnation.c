@@ -688,6 +688,18 @@ TEST(operation_that_starts_during_the_check_takes_the_news, news_is_checked)
 	is(credited, FAILED_ONE);
 }
 
+/* It sends no request, and its report would not be judged again. */
+TEST(check_continues_when_another_node_is_master, waiting_for_a_round)
+{
+	reported(LISTENER_FENCED);
+	is(checks_started, 1);
+	d.engine.state.role = QD_STATE_RUN;
+	d.engine.state.master = 2;
+	assert_true(qd_fencing_left_to_master(&d.engine.state));
+	cycle();
+	assert_false(dropped);
+}
+
 CASE(old_operation_is_not_checked, waiting_for_a_round, old_operation_succeeds(),
      is(checks_started, 0))
 CASE(check_waits_for_the_heartbeat_to_time_out, waiting_for_a_round, n2->missed = 0,
@@ -724,6 +736,9 @@ TEST(only_an_administrator_may_run_the_methods_for_a_silent_awaited_node, n2_is_
 	d.pacemaker.survey.cluster.ignores_quorum = true;
 	replies("fence n2 5", "later ");
 	d.pacemaker.survey.cluster.ignores_quorum = false;
+	d.pacemaker.survey.state = SURVEY_PENDING;
+	replies("fence n2 5", "later ");
+	d.pacemaker.survey.state = SURVEY_RUNNING;
 	n2->missed = 0;
 	replies("fence n2 5", "later ");
 	n2->missed = 99;

@@ -176,6 +176,16 @@ TEST(late_cast_kills_corosync_of_last_node_unless_it_casts_again, overdue)
 	cast_passes();
 }
 
+TEST(new_cast_covers_no_late_cast_if_the_vote_has_a_deadline, survivor)
+{
+	params.keeps_vote_deadline = true;
+	cast_passes();
+	accept_vote();
+	cs.stale_cast_late = true;
+	begin_sync(N1);
+	is(cast(), QD_GUARD_KILL_STALE);
+}
+
 /* ---- Fencing ---- */
 
 CASE(pair_is_ready_from_the_start, alone_without_disk, is(is_ready(), true))

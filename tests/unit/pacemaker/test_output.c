@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "../test.h"
+#include "io/pacemaker/survey.h"
 
 #define HISTORY(attributes)                                                         \
 	"<pacemaker-result><list name=\"Fencing history\"><fence_event " attributes \
@@ -64,6 +65,26 @@ TEST(device_has_failed_only_if_pacemaker_records_a_failure_of_it)
 	is(f1_failed(MONITOR(
 		   "<group id='g'><resource id='f1' active='true' failed='true'/></group>", "")),
 	   1);
+}
+
+#define POLICY(name)                                                                \
+	"<pacemaker-result><summary><cluster_options no-quorum-policy='" name "'/>" \
+	"</summary><nodes/><resources/></pacemaker-result>"
+
+static struct pacemaker_cluster cluster_as_received(const char *xml)
+{
+	struct survey survey = { .state = SURVEY_RUNNING, .cluster = cluster_of(xml) };
+	char text[512];
+
+	survey_format(&survey, text, sizeof(text));
+	assert_true(survey_parse(text, &survey));
+	return survey.cluster;
+}
+
+TEST(daemon_learns_whether_pacemaker_ignores_quorum)
+{
+	assert_true(cluster_as_received(POLICY("ignore")).ignores_quorum);
+	assert_false(cluster_as_received(POLICY("freeze")).ignores_quorum);
 }
 
 #define CLUSTER(nodes, resources)                                              \

@@ -116,6 +116,39 @@ CASE(former_master_waits_upgrade_wait_before_bidding_again, first_of_3,
      peer(1)->state = QD_STATE_INIT, cycles(UPGRADE_WAIT - 1), assert_false(bidding()), cycle(),
      assert_true(bidding()))
 
+/* ---- A bid against a master ---- */
+
+static void wakes_to_a_bid(void)
+{
+	for (unsigned i = 0; i < MASTER_WAIT; i++)
+		tick();
+	m.acking = 0;
+	peer_bids(2, 7);
+	tick_and_read();
+}
+
+TEST(master_yields_to_a_bid_after_a_pause, master)
+{
+	wakes_to_a_bid();
+	is(m.logged[QD_LOGMSG_YIELD_TO_BID], 1);
+	is(m.s.role, QD_STATE_RUN);
+}
+
+TEST(master_that_has_not_paused_ignores_a_bid, master)
+{
+	m.acking = 0;
+	peer_bids(2, 7);
+	cycles(2);
+	is(m.s.role, QD_STATE_MASTER);
+}
+
+TEST(paused_master_ignores_a_bid_from_another_membership, master)
+{
+	peer_ring(2, m.in.cs.ring.seq + 1, 7);
+	wakes_to_a_bid();
+	is(m.s.role, QD_STATE_MASTER);
+}
+
 /* ---- Handover ---- */
 
 static void leaves_to(uint32_t successor)
