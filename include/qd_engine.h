@@ -144,7 +144,8 @@ struct qd_engine {
 	struct qd_label label; /* the label with which the daemon started */
 	/* The label as last read. It is decoded again only if these bytes change. */
 	uint8_t label_bytes[512];
-	enum qd_io label_io; /* QD_IO_OK if it matches `label`, else QD_IO_LABEL_MISMATCH */
+	/* QD_IO_OK if it matches `label`, else QD_IO_LABEL_MISMATCH; QD_IO_LATE if not read yet. */
+	enum qd_io label_io;
 	struct qd_slot slots[QD_NODE_MAX]; /* as last read, indexed by node ID - 1 */
 	struct qd_restart_request
 		restart_request; /* the restart request to be published in the next write */

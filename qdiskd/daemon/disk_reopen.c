@@ -142,7 +142,7 @@ static bool relabeled_with_same_name(const struct qd_engine *e, struct qd_label 
 static void follow_label(struct daemon *d, uint64_t now_ms)
 {
 	const struct qd_engine *e = &d->engine;
-	const bool other = e->cycles && e->label_io == QD_IO_LABEL_MISMATCH;
+	const bool other = e->label_io == QD_IO_LABEL_MISMATCH;
 	struct qd_label now;
 
 	if (other && d->disk.hold_fd >= 0) {

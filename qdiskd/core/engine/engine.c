@@ -468,7 +468,7 @@ void qd_engine_init(struct qd_engine *e, const struct qd_engine_ops *ops,
 	memset(e, 0, sizeof(*e));
 	e->ops = ops;
 	e->label = *label;
-	e->label_io = QD_IO_LABEL_MISMATCH; /* forces the first read to decode the label */
+	e->label_io = QD_IO_LATE; /* forces the first read to decode the label */
 	e->sector_size = sector_size;
 	e->slot_size = qd_slot_size(sector_size);
 	e->slot_count = slot_count;
