@@ -190,13 +190,14 @@ lun_trouble() {
 }
 
 # A pause must exceed the token timeout. It must also leave two seconds of token + consensus, in which
-# corosync's links come back, or corosync drops the node with or without a quorum disk.
+# corosync's links come back, or corosync drops the node with or without a quorum disk. A paused
+# master passes its role to the peer that has begun to bid.
 two_nodes() {
 	cluster_is 2 votes=1 votes_unset=1
 	paths_hang "" "master, vote" master follower
-	row "master stands still for 4 s" nothing master node_is_paused master 4
+	row "master stands still for 4 s" "no service stops" master node_is_paused master 4
 	row_long "follower stands still for 4 s" nothing follower node_is_paused follower 4
-	row_long "both stand still for 4 s, in turn" nothing - all_stand_still 4
+	row_long "both stand still for 4 s, in turn" "no service stops" - all_stand_still 4
 	lun_trouble ""
 	row_long "daemon of the master is killed, away for 5 s" "master, vote" master daemon_away master kill 5
 	row_long "daemon of the follower is killed, away for 5 s" "its vote" follower daemon_away follower kill 5
