@@ -210,6 +210,7 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 	cib->action_off = may_be(options, "stonith-action fencing-action", "off poweroff");
 	cib->policy = policy_read(options);
 	cib->has_dlm = has_dlm(clusterconf_child(top, "resources"));
+	cib->unfences = may_be(top, "provides requires", "unfencing");
 	cib->have_watchdog = may_be(options, "have-watchdog", TRUE_WORDS);
 	cib->watchdog_fences =
 		cib->have_watchdog &&
@@ -392,6 +393,58 @@ static bool is_stopped(const struct clusterconf_element *top, const struct primi
 	return role && strcasecmp(role, "Stopped") == 0;
 }
 
+/* Return true if an order constraint may start something after this resource, template or tag. */
+static bool is_ordered_first(const struct clusterconf_element *top, const char *id)
+{
+	for_each_child (order, id ? clusterconf_child(top, "constraints") : NULL, "rsc_order") {
+		if (clusterconf_is(order, "first", id))
+			return true;
+		for_each_below (member, order, "resource_ref") {
+			if (clusterconf_is(member, "id", id))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* The same, but also through the resource's tags. `id` may be NULL. */
+static bool has_dependents(const struct clusterconf_element *top, const char *id)
+{
+	const struct clusterconf_element *tags = id ? clusterconf_child(top, "tags") : NULL;
+
+	for_each_below (member, tags, "obj_ref") {
+		if (clusterconf_is(member, "id", id) &&
+		    is_ordered_first(top, clusterconf_get(member->parent, "id")))
+			return true;
+	}
+	return is_ordered_first(top, id);
+}
+
+static bool precedes_service_in_group(const struct clusterconf_element *e)
+{
+	if (strcmp(e->parent->name, "group") != 0)
+		return false;
+	while ((e = clusterconf_next(e))) {
+		const struct clusterconf_element *template = cib_template_of(e);
+
+		if (!clusterconf_is(template ? template : e, "class", "stonith"))
+			return true;
+	}
+	return false;
+}
+
+bool cib_edit_restarts(const struct cib *cib, const struct clusterconf_element *device)
+{
+	const struct clusterconf_element *top = cib->configuration;
+
+	for (const struct clusterconf_element *e = device; e != top; e = e->parent) {
+		if (has_dependents(top, clusterconf_get(e, "id")))
+			return true;
+	}
+	return cib->unfences || precedes_service_in_group(device) ||
+	       has_dependents(top, clusterconf_get(device, "template"));
+}
+
 /* Add what the parameters of a primitive or its template say. `e` may be NULL. */
 static void parameters_read(const struct clusterconf_element *e, struct cib_device *device)
 {
@@ -414,6 +467,7 @@ static void device_read(const struct clusterconf_element *top, const struct prim
 	name_copy(device->agent, clusterconf_get(p->template ? p->template : p->own, "type"), "?");
 	parameters_read(p->own, device);
 	parameters_read(p->template, device);
+	device->edit_restarts = cib_edit_restarts(cib, p->own);
 	for (uint32_t i = 0; i < cib->node_count; i++)
 		device->targets |= may_fence(p, cib->node[i].name) ? cib->node[i].bit : 0;
 	cib->digest = attributes_digest(cib->digest, p->own);

@@ -55,6 +55,7 @@ struct cib_device {
 	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */
 	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
 	bool aptpl;    /* it has the parameter aptpl */
+	bool edit_restarts;	    /* see cib_edit_restarts() */
 	uint32_t status_timeout_ms; /* pcmk_status_timeout, at most QD_MS_MAX; 0 if it is not set */
 };
 
@@ -86,6 +87,7 @@ struct cib {
 	bool no_startup_fencing; /* startup-fencing is false */
 	bool action_off;	 /* stonith-action or fencing-action is "off" or "poweroff" */
 	enum cib_policy policy;
+	bool unfences;	      /* a resource provides or requires unfencing */
 	bool has_dlm;	      /* a resource runs DLM or needs it, so the policy must be freeze */
 	bool have_watchdog;   /* sbd is in use */
 	bool watchdog_fences; /* sbd is in use, and stonith-watchdog-timeout is not zero */
@@ -133,6 +135,13 @@ uint32_t cib_duration_ms(const char *text);
 
 /** Return true if the parameters in `e` have rules, or refer to ones that are defined elsewhere. */
 bool cib_needs_evaluation(const struct clusterconf_element *e);
+
+/**
+ * Return true if Pacemaker may restart services when a parameter of this fence device changes.
+ * In a cluster that uses unfencing, a change of any fence device makes it unfence again, and
+ * restart what runs on the unfenced nodes. It also restarts what is ordered after the device.
+ */
+bool cib_edit_restarts(const struct cib *cib, const struct clusterconf_element *device);
 
 /** Return the template that a primitive names, or NULL. It belongs to the same document. */
 const struct clusterconf_element *cib_template_of(const struct clusterconf_element *primitive);

@@ -81,9 +81,10 @@ static bool has_several_sets(const struct clusterconf_element *device)
 	return set && clusterconf_next(set);
 }
 
-static bool is_editable(const struct clusterconf_element *device)
+static bool is_editable(const struct cib *cib, const struct clusterconf_element *device)
 {
-	return !has_several_sets(device) && !cib_needs_evaluation(device);
+	return !has_several_sets(device) && !cib_needs_evaluation(device) &&
+	       !cib_edit_restarts(cib, device);
 }
 
 /* ---- Delays and the policy ---- */
@@ -103,7 +104,7 @@ void cib_delays_visit(const struct cib *cib, void (*visit)(const struct cib_dela
 						   .name = name,
 						   .value = parameter(e, name),
 						   .saved = value_in(e, "meta_attributes", saved),
-						   .editable = is_editable(e) });
+						   .editable = is_editable(cib, e) });
 		}
 	}
 	visit(&(struct cib_delay){ .device = "",
@@ -277,13 +278,23 @@ bool cib_undelayed_devices_visit(const struct cib *cib, void (*visit)(const char
 	bool any_editable = false;
 
 	for_each_below (e, resources, "primitive") {
-		if (!can_race(cib, e) || !is_editable(e))
+		if (!can_race(cib, e) || !is_editable(cib, e))
 			continue;
 		any_editable = true;
 		if (!has_random_delay(e))
 			visit(text_of(e, "id"));
 	}
 	return any_editable;
+}
+
+void cib_protected_devices_visit(const struct cib *cib, void (*visit)(const char *id))
+{
+	const struct clusterconf_element *resources = section(cib, "resources");
+
+	for_each_below (e, resources, "primitive") {
+		if (can_race(cib, e) && cib_edit_restarts(cib, e))
+			visit(text_of(e, "id"));
+	}
 }
 
 /* ---- What depends on the quorum disk, or on a node ---- */

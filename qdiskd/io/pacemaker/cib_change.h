@@ -20,7 +20,9 @@ struct cib_delay {
 	const char *name;
 	const char *value; /* "" if it is not set */
 	const char *saved; /* the value that add-disk has removed; "" if there is none */
-	bool editable; /* false if the device's parameters use rules, references or several sets */
+	/* False if the device's parameters use rules, references or several sets, or if an edit may
+	 * restart services. */
+	bool editable;
 };
 
 /** Visit each such setting of the cluster, and of each fence device that has no template. */
@@ -43,6 +45,9 @@ bool cib_race_has_delay(const struct cib *cib);
 
 /** Visit each such device that is editable and has no random delay. False if none is editable. */
 bool cib_undelayed_devices_visit(const struct cib *cib, void (*visit)(const char *id));
+
+/** Visit each such device that is not editable because an edit may restart services. */
+void cib_protected_devices_visit(const struct cib *cib, void (*visit)(const char *id));
 
 /** Visit each fence device and each template that needs qdiskd, even if it is disabled. */
 void cib_qdisk_devices_visit(const struct cib *cib, void (*visit)(const char *id));

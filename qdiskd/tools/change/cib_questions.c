@@ -126,6 +126,20 @@ static void restoration_print(const struct cib_delay *d)
 		printf("%s|%s|%s\n", d->device, d->name, d->value[0] ? d->value : d->saved);
 }
 
+static void unrestored_print(const struct cib_delay *d)
+{
+	if (!d->editable && d->saved[0] && !d->value[0])
+		printf("%s|%s|%s\n", d->device, d->name, d->saved);
+}
+
+static void protected_delays_print(const struct cib *cib)
+{
+	for (uint32_t i = 0; i < cib->device_count; i++) {
+		if (cib->device[i].delayed && cib->device[i].edit_restarts)
+			puts(cib->device[i].id);
+	}
+}
+
 static void saved_durations_print(const struct cib_delay *d)
 {
 	const char *rest = d->saved;
@@ -146,6 +160,12 @@ int helper_cib_list(char **args)
 		cib_delays_visit(cib, removal_print);
 	else if (strcmp(list, "delays-to-restore") == 0)
 		cib_delays_visit(cib, restoration_print);
+	else if (strcmp(list, "unrestored-delays") == 0)
+		cib_delays_visit(cib, unrestored_print);
+	else if (strcmp(list, "protected-delays") == 0)
+		protected_delays_print(cib);
+	else if (strcmp(list, "protected-devices") == 0)
+		cib_protected_devices_visit(cib, line_print);
 	else if (strcmp(list, "saved-durations") == 0)
 		cib_delays_visit(cib, saved_durations_print);
 	else if (strcmp(list, "replaceable-policy") == 0)

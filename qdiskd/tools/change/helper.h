@@ -87,6 +87,9 @@ int helper_cib_has(char **args);
  *
  *   delays-to-remove    "DEVICE|NAME|VALUE", where DEVICE is empty for a cluster property
  *   delays-to-restore   the same; a value that was set after add-disk replaces the saved one
+ *   unrestored-delays   the same, for the saved delays of devices that are no longer editable
+ *   protected-delays    the devices that keep a delay, because an edit may restart services
+ *   protected-devices   the devices that can race, and get no delay for the same reason
  *   saved-durations     each duration in the delays that add-disk has saved
  *   replaceable-policy  the no-quorum-policy, if add-disk may replace it
  *   undelayed-devices   the devices that need a delay for two_node; fails if none is editable

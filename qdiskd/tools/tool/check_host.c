@@ -180,11 +180,14 @@ static void cib_delays_check(const struct cib *cib, bool races, struct check_rep
 {
 	static const char remedy[] =
 		"remove the delay, or let this command remove and save it: qdisk-tool add-disk";
+	static const char later[] = "remove the delay when downtime is acceptable, because "
+				    "Pacemaker may then restart the services";
 
 	for (uint32_t i = 0; i < cib->device_count; i++) {
 		if (cib->device[i].delayed)
 			check_add_finding(
-				report, QD_SEV_WARNING, "fence-delay", remedy,
+				report, QD_SEV_WARNING, "fence-delay",
+				cib->device[i].edit_restarts ? later : remedy,
 				"fence device %.64s has pcmk_delay_base, pcmk_delay_max or delay set, so Pacemaker may wait for a node that is already off%s",
 				cib->device[i].id,
 				races ? ", and both nodes may be fenced after a partition in outage mode"

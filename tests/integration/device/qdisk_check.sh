@@ -459,6 +459,11 @@ delays() {
 	sed -i 's/priority-fencing-delay/qdisk-saved-&/' "$tmp/cib"
 	finds 0 health-agent quorum-policy || return 1
 	cib_with "${device[@]}" pcmk_delay_base=5
+	sed -i 's|</primitive>|<meta_attributes id="m">\
+		<nvpair id="u" name="provides" value="unfencing"/></meta_attributes>&|' "$tmp/cib"
+	checked 0 -c "$tmp/conf" && grep -q 'when downtime is acceptable' "$tmp/out" &&
+		! grep 'remove and save it' "$tmp/out" || return 1
+	cib_with "${device[@]}" pcmk_delay_base=5
 	conf "$dev" 'outage_mode="1"' && checked 0 -c "$tmp/conf" && grep -q 'both nodes may be fenced' "$tmp/out" &&
 		conf "$dev" && checked 0 -c "$tmp/conf" && ! grep -q 'both nodes may be fenced' "$tmp/out"
 }

@@ -2,12 +2,15 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # pair.inc: a pair on which qdisk-tool can add and remove the quorum disk.
 # The pair has two_node and expected_votes, as crmsh writes them. Pacemaker does not run; its tools
-# work on the file $RIG_ST/cib.xml, if a scenario has created it.
+# work on the file $RIG_ST/cib.xml, if a scenario has created it. Pacemaker's scheduler judges
+# each edit of that file. A script that does run Pacemaker sets $live_cib.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-pacemaker_needed crm_resource crm_diff fence_ipmilan fence_scsi
+# shellcheck source=tests/lib/rig/scheduler.sh
+. "$RIG_DIR/scheduler.sh"
+pacemaker_needed crm_simulate crm_resource crm_diff fence_ipmilan fence_scsi
 
 # manager_is crm|pcs|none
 manager_is() {
@@ -62,10 +65,20 @@ services_follow() {
 	rm "$RIG_ST/service"
 }
 
+cib_remember() { cib_unedited=$(cat "$RIG_ST/cib.xml" 2> /dev/null) || :; }
+cib_edit_is_harmless() {
+	[[ -n ${cib_unedited:-} && $cib_unedited != "$(cat "$RIG_ST/cib.xml")" ]] || return 0
+	edit_disturbs_no_service "$RIG_ST/scheduler" <(echo "$cib_unedited") "$RIG_ST/cib.xml"
+}
+
 # tool_start ARG...: run qdisk-tool on node 1 in the background. Its output goes to $RIG_ST/output.
 tool_start() {
+	local cib=(CIB_file="$RIG_ST/cib.xml")
+	[ -z "${live_cib:-}" ] || cib=()
+	cib_remember
 	# shellcheck disable=SC2016,SC2086 # expanded inside; $launcher is a list of words
-	node_exec 1 ${launcher:-} env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
+	node_exec 1 ${launcher:-} env PATH="$RIG_BUILD:$PATH" "${cib[@]}" \
+		sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
 		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/output" 2>&1 &
 	tool_pid=$!
 }
@@ -76,6 +89,7 @@ tool_ends() {
 	await 300 tool_has_ended
 	wait "$tool_pid" || status=$?
 	[ $status = "$1" ] || { sed 's/^/# /' "$RIG_ST/output"; diag "exit status $status"; return 1; }
+	cib_edit_is_harmless
 }
 succeeds() { tool_start "$@"; tool_ends 0; }
 fails() { tool_start "$@"; tool_ends 1; }
