@@ -54,8 +54,9 @@ agents_make() {
 	chmod 644 "$tmp/sbin/fence_plain"
 }
 
-# conf DEVICE [ATTRIBUTES]: write a cluster.conf to $tmp/conf.
+# conf DEVICE [ATTRIBUTES]: write a cluster.conf to $tmp/conf, by default without outage mode.
 conf() {
+	[[ ${2:-} = *outage_mode* ]] || set -- "$1" "${2:-} outage_mode=\"0\""
 	cat > "$tmp/conf" <<-END
 		<cluster name="c" config_version="1">
 		  <totem token="21000"/>
