@@ -9,7 +9,8 @@
 #
 # A sequence is the number of nodes and the steps (steps.inc), such as 2,stop:21,start:1. It is
 # run on a cluster without a quorum disk, and on each kind with one. The latter is worse if
-# a step does any harm (work.sh) that the same step does not do without the disk.
+# a step does any harm (work.sh) that the same step does not do without the disk. After each
+# sequence, 'qdisk-tool why' must agree with what has happened.
 #
 # The environment is that of service.sh. SERVICE_SEED determines the random sequences.
 set -u
@@ -38,6 +39,11 @@ is_no_worse() {	# KIND SEQUENCE
 		sed 's/^/# only with the disk: /' | grep .
 }
 
+why_agrees() {	# KIND SEQUENCE
+	grep -s '^# why: WRONG' "$results/$2.$1.log"
+	grep -qsx 'why agrees' "$results/$2.$1.log"
+}
+
 case ${1:-all} in
 --list) fixed_sequences; exit ;;
 all) mapfile -t sequences < <(fixed_sequences) ;;
@@ -57,6 +63,7 @@ run_missing "$here/work.sh" "${sequences[@]}"
 for sequence in "${sequences[@]}"; do
 	for kind in $kinds; do
 		check "$sequence is no worse with $kind" is_no_worse "$kind" "$sequence"
+		check "$sequence is explained correctly with $kind" why_agrees "$kind" "$sequence"
 	done
 done
 tap_done

@@ -26,7 +26,7 @@ pacemaker_leaves() { [ "$maintenance" = on ] || vacated+=$1; }
 # The daemons stop and start in systemd's order. The cluster may have fenced the node before.
 software_stop() {
 	! runs pacemakerd "$1" || pacemaker_stop "$1"
-	! runs qdiskd "$1" || qdiskd_stop "$1"
+	! runs qdiskd "$1" || step_stop_qdiskd "$1"
 	! runs corosync "$1" || corosync_stop "$1"
 }
 software_start() {
@@ -67,7 +67,7 @@ step_restart() { step_stop "$1"; step_start "$1"; }
 step_restart_pacemaker() { pacemaker_leaves "$1"; pacemaker_stop "$1"; pacemaker_start "$1"; }
 
 # These do nothing without a quorum disk.
-step_stop_qdiskd() { ! has_disk || qdiskd_stop "$1"; }
+step_stop_qdiskd() { ! has_disk || truth_inject 'stop|cluster-stop' "$1" qdiskd_stop "$1"; }
 step_start_qdiskd() {
 	if has_disk && ! runs qdiskd "$1"; then
 		qdiskd_start "$1"
@@ -109,8 +109,11 @@ step_enable_device() { device_role_set "$1" Started; }
 # fence:NODE asks another node to reset it. The machine boots, but does not start the cluster.
 # With cluster.conf, it may read its eviction and reset itself before the BMC acts.
 step_fence() {
+	local causes='unknown|fence-request'
 	vacated+=$1 condemned=n$1
-	node_exec "$(nodes_with pacemakerd | grep -vx "$1" | sed -n 1p)" \
+	runs qdiskd "$1" || causes+='?'
+	truth_inject "$causes" "$1" \
+		node_exec "$(nodes_with pacemakerd | grep -vx "$1" | sed -n 1p)" \
 		timeout 180 stonith_admin --reboot "n$1"
 	[ -n "$(node_deaths "$1" "$since")" ]
 }

@@ -15,6 +15,7 @@
 #	service twice     it has run on two nodes at once
 #	service down      the client gets no page, and no starting partition waits
 #
+# With a quorum disk, it then prints "why agrees" if 'qdisk-tool why' passes truth.inc's comparison.
 # It ends with the line "finished", unless the cluster or a step could not be produced.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
@@ -28,7 +29,9 @@
 . "$RIG_DIR/../../integration/service/watch.inc"
 # shellcheck source=tests/integration/service/steps.inc
 . "$RIG_DIR/../../integration/service/steps.inc"
-RIG_PROGRAMS+=" fetch"
+# shellcheck source=tests/integration/service/truth.inc
+. "$RIG_DIR/../../integration/service/truth.inc"
+RIG_PROGRAMS+=" fetch pulse"
 RIG_LIMIT=${RIG_LIMIT:-2400}
 cluster_enter "$@"
 
@@ -99,8 +102,27 @@ harm_print() {
 	[ -n "$serving" ] || starting_partition_waits || echo "service down"
 }
 
+# fencings_expect SINCE SINCE_MS: 'why' may report any fencing that a BMC was asked for in a step.
+fencings_expect() {
+	local n
+	awk -v since="$1" '$1 >= since && $4 == "asked" { print substr($2, 2) }' \
+		"$RIG_ST"/{events,fence.log} | while read -r n; do
+		truth_expect 'unknown|fence-request|fence-decision?' "$n" "$2"
+	done
+}
+
+# The witnesses are the nodes that were neither stopped nor fenced.
+explanation_check() {
+	local asked witnesses
+	asked=$(nodes_with qdiskd | sed -n 1p)
+	[ -n "$asked" ] || node_boot 1
+	mapfile -t witnesses < <(jq -s "[range(1; $RIG_N + 1)] - map(.node) | .[]" \
+		"$RIG_ST/faults.json")
+	truth_compare "${asked:-1}" "${witnesses[@]}"
+}
+
 run() {
-	local kind=${1%-conf} steps step number=0 since until watcher
+	local kind=${1%-conf} steps step number=0 since since_ms until watcher
 	local vacated condemned in_standby='' maintenance=off serving='' failures=0
 	IFS=, read -ra steps <<< "$2"
 	cluster_make "$1" "${steps[0]}" 1
@@ -109,19 +131,22 @@ run() {
 	exec 7< "$RIG_ST/page.log"
 	come_to_rest
 	refute grep death "$RIG_ST/events"
+	truth_begin
 	servers_watch &
 	watcher=$!
 	until=$(rig_now)
 	for step in "${steps[@]:1}"; do
-		since=$until vacated='' condemned='' number=$((number + 1))
+		since=$until since_ms=$(wall_ms) vacated='' condemned='' number=$((number + 1))
 		mark "step $number $step"
 		"step_${step%:*}" "${step#*:}"
 		come_to_rest
 		until=$(rig_now)
 		diag "step $number $step ends at $SECONDS s; serving node: ${serving:-none}"
 		harm_print "$since" "$until" | sed "s/^/harm $number $step /"
+		fencings_expect "$since" "$since_ms"
 	done
 	kill "$watcher"
+	if has_disk && explanation_check; then echo "why agrees"; fi
 }
 
 set -eE
