@@ -46,7 +46,8 @@ enum {
 enum {
 	QD_DEAD_PATH_TIMEOUT = 1, /* "node-dead": the node was alive, but wrote no heartbeats */
 	QD_FENCED_FABRIC = 1,	  /* "node-fenced": the node was only cut off from shared storage */
-	QD_COROSYNC_STALLED = 1,  /* "corosync-lost": corosync is connected, but does not respond */
+	QD_HEURISTIC_TIMED_OUT = 1, /* "heuristic-down": the last run exceeded its timeout */
+	QD_COROSYNC_STALLED = 1, /* "corosync-lost": corosync is connected, but does not respond */
 };
 
 /** The facts of an event that programs evaluate, so that none of them has to parse its text. */

@@ -25,6 +25,7 @@ static void on_heuristic(void *arg, const struct runner_result *r)
 				    : r->end == RUNNER_TIMED_OUT ? QD_RUN_OVERDUE
 								 : QD_RUN_FAILED;
 	const struct qd_event_detail detail = {
+		.reason = end == QD_RUN_OVERDUE ? QD_HEURISTIC_TIMED_OUT : 0,
 		.command_offset = sizeof(BEFORE_COMMAND) - 1,
 		.command_length = (uint8_t)strnlen(program, UINT8_MAX),
 	};

@@ -20,7 +20,7 @@ enum cause_kind {
 	CAUSE_DISK_SLOW,
 	CAUSE_DISK_SPLIT,
 	CAUSE_FENCE_REQUEST,
-	CAUSE_FENCE_DECISION, /* qdiskd has fenced a node that it has not seen fail */
+	CAUSE_FENCE_DECISION, /* a node that qdiskd has not seen fail was due to be fenced */
 	CAUSE_STALL,
 	CAUSE_COROSYNC,
 	CAUSE_HEURISTIC,

@@ -35,7 +35,7 @@ static const struct {
 	[CAUSE_DISK_SLOW] = { "disk-slow", "The quorum disk was slow for" },
 	[CAUSE_DISK_SPLIT] = { "disk-split", "The quorum disk did not show the writes of" },
 	[CAUSE_FENCE_REQUEST] = { "fence-request", "Fencing was requested for" },
-	[CAUSE_FENCE_DECISION] = { "fence-decision", "qdiskd decided to fence" },
+	[CAUSE_FENCE_DECISION] = { "fence-decision", "Fencing was due for" },
 	[CAUSE_STALL] = { "stall", "qdiskd was stalled on" },
 	[CAUSE_COROSYNC] = { "corosync", "corosync was unavailable on" },
 	[CAUSE_HEURISTIC] = { "heuristic", "A heuristic failed on" },
@@ -234,11 +234,11 @@ static bool was_outvoted(const struct incident *i, const struct cause *c)
 	return false;
 }
 
+/* The event does not show who sent the request, because qdiskd also adopts Pacemaker's results. */
 static void explain_decision(const struct incident *i, const struct timeline_event *e, char *text)
 {
-	ADD(text, " %s decided to fence %s at %s, because %s.", NAME(i, e->data.writer),
-	    NAME(i, e->data.node), TIME(i, e->at_ms),
-	    qd_fence_reason_text((enum qd_fence_reason)e->data.detail.reason));
+	ADD(text, " %s was due to be fenced at %s, because %s.", NAME(i, e->data.node),
+	    TIME(i, e->at_ms), qd_fence_reason_text((enum qd_fence_reason)e->data.detail.reason));
 }
 
 static void explain_unknown(const struct incident *i, const struct cause *c, char *text)
@@ -265,8 +265,14 @@ static void explain_unknown(const struct incident *i, const struct cause *c, cha
 		ADD(text, " The heartbeats of %s stopped afterward.", name);
 		return;
 	}
-	if (event_is(e, EVENT_FENCING_DECIDED))
-		return; /* explain_other_decisions() gives the reason */
+	if (event_is(e, EVENT_FENCING_DECIDED)) {
+		explain_decision(i, e, text);
+		return;
+	}
+	if (is_real_fencing(i, e)) {
+		ADD(text, " The records do not show why %s was fenced.", name);
+		return;
+	}
 	ADD(text, " Unknown:");
 	if (is_silent_member(i, c))
 		ADD(text,
@@ -345,8 +351,9 @@ static void explain_heuristic(const struct incident *i, const struct cause *c, c
 	const struct qd_eventlog_event *e = &c->event->data;
 
 	/* The offset comes from the disk, and must not lead past the end of the text. */
-	ADD(text, " The heuristic \"%.*s\" failed on %s at %s.", e->detail.command_length,
-	    e->text + strnlen(e->text, e->detail.command_offset), NAMES(i, c->nodes),
+	ADD(text, " The heuristic \"%.*s\" %s on %s at %s.", e->detail.command_length,
+	    e->text + strnlen(e->text, e->detail.command_offset),
+	    e->detail.reason == QD_HEURISTIC_TIMED_OUT ? "timed out" : "failed", NAMES(i, c->nodes),
 	    START(i, c->event));
 }
 
@@ -385,21 +392,9 @@ static void explain_cause(const struct incident *i, const struct cause *c, char 
 		break;
 	case CAUSE_STOP:
 	case CAUSE_CLUSTER_STOP:
-		ADD(text, " qdiskd was stopped cleanly on %s at %s.", NAMES(i, c->nodes),
-		    START(i, c->event));
+		ADD(text, " qdiskd was stopped cleanly on %s%s at %s.", NAMES(i, c->nodes),
+		    c->nodes & (c->nodes - 1) ? ", beginning" : "", START(i, c->event));
 		break;
-	}
-}
-
-/* Even if it is unknown why a node failed, it is known why qdiskd fenced it. */
-static void explain_other_decisions(const struct incident *i, const struct causes *all, char *text)
-{
-	for_each_node (id, causes_nodes(all, CAUSE_UNKNOWN) &
-				   ~causes_nodes(all, CAUSE_FENCE_DECISION)) {
-		const struct timeline_event *e = incident_event(i, id, EVENT_FENCING_DECIDED);
-
-		if (e)
-			explain_decision(i, e, text);
 	}
 }
 
@@ -504,7 +499,6 @@ static void describe_reaction(const struct incident *i, uint32_t id, char *text)
 static void describe_effects(const struct incident *i, char *text)
 {
 	const qd_mask nodes = timeline_nodes(i->timeline);
-	const size_t before = strlen(text);
 	qd_mask kept = 0;
 
 	for_each_node (id, nodes)
@@ -513,8 +507,6 @@ static void describe_effects(const struct incident *i, char *text)
 		ADD(text, " %s kept quorum.", NAMES(i, kept));
 	for_each_node (id, nodes)
 		describe_quorum_loss(i, id, kept, text);
-	if (strlen(text) == before)
-		ADD(text, " No loss of quorum is recorded.");
 	for_each_node (id, nodes) {
 		describe_removal(i, id, text);
 		describe_reaction(i, id, text);
@@ -539,8 +531,9 @@ static void advise_on_disk(const struct incident *i, const struct cause *c, char
 static void advise(const struct incident *i, const struct cause *c, char *text)
 {
 	const char *names = NAMES(i, c->nodes);
+	/* Without -V, stonith_admin prints only one of the successful operations. */
 	const char *history =
-		host_is_proxmox() ? "journalctl -u pve-ha-crm" : "stonith_admin --history '*'";
+		host_is_proxmox() ? "journalctl -u pve-ha-crm" : "stonith_admin --history '*' -V";
 
 	switch (c->kind) {
 	case CAUSE_UNKNOWN:
@@ -584,13 +577,18 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 			    names);
 		break;
 	case CAUSE_HEURISTIC:
-		ADD(text, " Run the heuristic on %s to find out why it failed.", names);
+		if (c->event->data.detail.reason == QD_HEURISTIC_TIMED_OUT)
+			ADD(text, " Compare the heuristic's run time on %s with its timeout.",
+			    names);
+		else
+			ADD(text, " Run the heuristic on %s to find out why it failed.", names);
 		break;
 	case CAUSE_STALL:
 		ADD(text, " Check whether %s was paused or overloaded.", names);
 		break;
 	case CAUSE_COROSYNC:
-		ADD(text, " Run `journalctl -u corosync` on %s.", names);
+		ADD(text, " Run `journalctl -u corosync` on %s, and `%s` for any fencing.", names,
+		    history);
 		break;
 	case CAUSE_STOP:
 	case CAUSE_CLUSTER_STOP:
@@ -620,6 +618,7 @@ static const struct cause *cause_to_remedy(const struct causes *all)
 
 void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 {
+	char effects[INCIDENT_TEXT_LEN] = "";
 	const struct cause *first;
 	struct causes all;
 
@@ -632,9 +631,9 @@ void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		if (c != first)
 			explain_cause(i, c, text);
 	}
-	explain_other_decisions(i, &all, text);
-	ADD(text, "\nEffect:");
-	describe_effects(i, text);
+	describe_effects(i, effects);
+	if (effects[0])
+		ADD(text, "\nEffect:%s", effects);
 	ADD(text, "\nAction:");
 	advise(i, cause_to_remedy(&all), text);
 	if (incident_nodes(i, EVENT_FENCING_FAILED) & ~fenced_nodes(i))

@@ -16,7 +16,7 @@
 uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN]);
 
 /**
- * Write three lines, which begin with "Cause: ", "Effect: " and "Action: ". The only markup is
+ * Write the lines "Cause: ", "Effect: " (if one is recorded) and "Action: ". The only markup is
  * `backquotes` around commands.
  */
 void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN]);

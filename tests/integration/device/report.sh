@@ -49,7 +49,7 @@ first_lines() {
 	lines | grep -qx 'node 2 was fenced' || because "no title: $(lines | head -40)" || return 1
 	lines | grep -q '^Now: unknown, ' || because "no present state" || return 1
 	lines | grep -q '^Cause: The quorum disk was unavailable to node 2 from ..:..:..; no end' || because "no cause" || return 1
-	lines | grep -q '^Effect: .* node 2 was fenced no later than ' || because "no effect"
+	lines | grep -q '^Effect:.* node 2 was fenced no later than ' || because "no effect"
 }
 check report_summarizes_incident_node_and_cause first_lines
 

@@ -255,7 +255,7 @@ TEST(reboot_of_unknown_cause_leads_to_the_fencing_history, pair)
 	timeline.members = 3;
 	assert_causes(3, "unknown");
 	lacks(text, "power failure");
-	has(text, "stonith_admin --history");
+	has(text, "`stonith_admin --history '*' -V`");
 }
 
 TEST(end_of_the_loser_of_a_partition_is_not_taken_for_a_power_failure, pair)
@@ -1014,8 +1014,6 @@ CASE(fencing_after_the_startup_wait_has_a_cause, pair, heartbeats_until(100, 1),
      fences_n2(500, QD_FENCE_REASON_ABSENT), assert_causes(1, "blackout?+fence-decision"))
 CASE(fencing_of_a_stopped_node_has_a_cause, pair, put(100, 2, "stopping", 2),
      fences_n2(120, QD_FENCE_REASON_ABSENT), assert_causes(1, "stop+fence-decision"))
-CASE(fencing_has_a_reason_although_the_failure_has_none, pair, dies(100, 2, 1),
-     fences_n2(104, QD_FENCE_REASON_DEAD), assert_causes(1, "unknown"))
 CASE(confirmation_of_a_stopped_node_is_no_further_loss, pair, put(100, 2, "stopping", 2),
      put(120, 1, "fence-confirmed", 2), put(120, 1, "node-fenced", 2), assert_causes(1, "stop"))
 
@@ -1031,3 +1029,58 @@ CASE(lost_vote_belongs_to_the_partition_that_follows, pair, vote_is_lost_before_
      assert_causes(3, "partition"))
 CASE(lost_vote_does_not_belong_to_a_much_later_partition, pair,
      vote_is_lost_before_the_partition(80), assert_causes(3, "unknown, partition"))
+
+/* ---- Statements that the records do not support ---- */
+
+/* An administrator's request leaves these records: qdiskd adopts the result from Pacemaker. */
+TEST(death_is_not_given_as_the_reason_for_a_fencing, pair)
+{
+	dies(100, 2, 1);
+	fences_n2(104, QD_FENCE_REASON_DEAD);
+	assert_causes(1, "unknown");
+	lacks(text, "decided");
+	lacks(text, "because");
+}
+
+TEST(missing_record_is_no_effect, pair)
+{
+	heartbeats_until(100, 1);
+	heartbeats_until(100, 2);
+	start(400, 2, QD_STARTED_BOOT);
+	membership(401, 2, 2, false);
+	assert_causes(2, "blackout?");
+	lacks(text, "Effect:");
+}
+
+TEST(successive_stops_do_not_share_one_time, pair)
+{
+	put(100, 2, "stopping", 2);
+	put(109, 1, "stopping", 1);
+	assert_causes(0, "cluster-stop");
+	has(text, "on n1 and n2, beginning at 22:15:00.");
+}
+
+TEST(fencing_of_a_stopped_node_by_pacemaker_is_no_unknown_failure, pair)
+{
+	put(100, 2, "stopping", 2);
+	put(160, 1, "node-fenced", 2);
+	assert_causes(1, "stop+unknown");
+	has(text, "The records do not show why n2 was fenced.");
+	lacks(text, "Unknown");
+}
+
+TEST(slow_heuristic_is_reported_as_timed_out, pair)
+{
+	put(100, 2, "heuristic-down", 2)->reason = QD_HEURISTIC_TIMED_OUT;
+	assert_causes(3, "heuristic");
+	has(text, "timed out on n2");
+	lacks(text, "Run the heuristic");
+}
+
+/* Pacemaker stops corosync on a node that has booted before its fencing was acknowledged. */
+TEST(loss_of_corosync_refers_to_the_fencing_history, pair)
+{
+	put(100, 2, "corosync-lost", 2);
+	assert_causes(3, "corosync");
+	has(text, "stonith_admin --history");
+}

@@ -196,7 +196,8 @@ peer_that_never_arrives_is_fenced_after_the_delay() {
 	await 30 why_names_the_reason
 }
 why_names_the_reason() {
-	node_exec 1 qdisk-tool why n2 | tr -s '\n ' ' ' | grep -q 'n1 decided to fence n2 at [^,]*, because it stayed absent'
+	node_exec 1 qdisk-tool why n2 | tr -s '\n ' ' ' |
+		grep -q 'n2 was due to be fenced at [^,]*, because it stayed absent'
 }
 
 last_node_does_not_wait_when_only_qdiskd_restarts() {

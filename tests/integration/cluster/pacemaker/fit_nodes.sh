@@ -64,6 +64,10 @@ recovered_node_gets_the_service() {
 	no_node_harmed
 }
 
+why_reports_a_timeout() {
+	[[ $(node_exec 2 "$RIG_BUILD/qdisk-tool" why --json --since 1h) == *"timed out on pcmk-2"* ]]
+}
+
 # The heuristic fails at once on pcmk-1, but pcmk-2 looks fit until its run times out.
 common_failure_stops_nothing() {
 	local downgrades
@@ -72,6 +76,7 @@ common_failure_stops_nothing() {
 	fails 1
 	await 60 color_is 1 yellow
 	await 60 log_contains 2 "DOWN - Exceeded timeout"
+	await 30 why_reports_a_timeout
 	fails 2
 	node_exec 2 rm /run/hold
 	await 60 color_is 2 yellow
