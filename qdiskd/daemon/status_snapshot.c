@@ -190,9 +190,25 @@ static void fencing_by(struct status_fencing *f, const struct daemon *d, uint32_
 	}
 }
 
-/* Return true if this node has failed to fence a peer and will try again. */
-static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *state, uint32_t id)
+/* Remember a success for as long as the protocol counts the attempts that led to it. The protocol
+ * forgets the success earlier, when this node starts a new incarnation. */
+static void fenced_fill(struct status_fenced *fenced, const struct qd_peer *m)
 {
+	const uint64_t incarnation = m->block.incarnation;
+
+	if ((m->fenced && m->fenced_incarnation == incarnation) ||
+	    m->fabric_fenced_incarnation == incarnation)
+		*fenced = (struct status_fenced){ incarnation, m->fence_attempts };
+	else if (m->survived_fencing || fenced->incarnation != incarnation ||
+		 fenced->tries != m->fence_attempts)
+		*fenced = (struct status_fenced){ 0 };
+}
+
+/* Return true if this node has failed to fence a peer and will try again. */
+static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *state,
+				const struct status_node *row)
+{
+	const uint32_t id = row->id;
 	const struct qd_peer *m = &state->peer[id - 1];
 
 	if (!m->fence_attempts)
@@ -203,9 +219,7 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 		return false;
 
 	/* An attempt has succeeded. */
-	if (m->fenced && m->fenced_incarnation == m->block.incarnation)
-		return false;
-	if (m->fabric_fenced_incarnation == m->block.incarnation)
+	if (row->fenced.tries)
 		return false;
 
 	/* Without a fence method, there is nothing to retry. */
@@ -226,8 +240,9 @@ static void fencing_fill(struct status_node *row, const struct daemon *d,
 {
 	const struct qd_peer *m = &state->peer[row->id - 1];
 
+	fenced_fill(&row->fenced, m);
 	row->fencing.state = STATUS_FENCING_NONE;
-	if (!qd_peer_being_fenced(m) && !fencing_retry_waits(d, state, row->id))
+	if (!qd_peer_being_fenced(m) && !fencing_retry_waits(d, state, row))
 		return;
 	row->fencing = (struct status_fencing){
 		.state = qd_peer_being_fenced(m) ? STATUS_FENCING_RUNS : STATUS_FENCING_WAITS,

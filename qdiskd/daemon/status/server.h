@@ -85,6 +85,10 @@ struct status_node {
 	uint32_t score, score_max; /* as recorded in its status block */
 	uint64_t since_ms;	   /* when `state` or `up` last changed */
 	struct status_fencing fencing;
+	struct status_fenced {
+		uint64_t incarnation;
+		uint32_t tries;
+	} fenced; /* this node's attempts that have ended in a success; all zero if none */
 	enum status_timeout timeout;
 	char device[STATUS_REASON_LEN]; /* how one of its fence devices fails; "" if none does */
 	bool reported_off;	   /* that device reports the node as off although it is running */

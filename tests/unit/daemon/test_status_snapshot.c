@@ -244,3 +244,33 @@ CASE(no_attempt_follows_without_a_valid_block, fencing_failed, n2->block_valid =
      fencing_is(STATUS_FENCING_NONE))
 CASE(no_attempt_follows_on_a_former_master, fencing_failed, state->role = QD_STATE_RUN,
      fencing_is(STATUS_FENCING_NONE))
+
+/* The protocol forgets a success when this node loses the disk, but still counts the attempts. */
+static void success_forgotten(void)
+{
+	fencing_failed();
+	n2->fenced = true;
+	n2->fenced_incarnation = INCARNATION;
+	take();
+	n2->fenced = false;
+}
+
+TEST(completed_fencing_stays_completed_until_another_attempt_fails, success_forgotten)
+{
+	fencing_is(STATUS_FENCING_NONE);
+	fencing_is(STATUS_FENCING_NONE);
+	n2->fence_attempts++;
+	fencing_is(STATUS_FENCING_WAITS);
+}
+
+TEST(fencing_is_unfinished_if_the_node_has_survived_it, success_forgotten)
+{
+	n2->survived_fencing = true;
+	fencing_is(STATUS_FENCING_WAITS);
+}
+
+TEST(completed_fencing_does_not_hide_a_failure_for_the_next_incarnation, success_forgotten)
+{
+	n2->evicted_incarnation = ++n2->block.incarnation;
+	fencing_is(STATUS_FENCING_WAITS);
+}
