@@ -90,10 +90,9 @@ bool fence_device_trusted(struct fence_session *s, const char *node, const char 
 
 /* ---- The test ---- */
 
-/* Return true if the incarnation in `before` is still writing heartbeats, which proves that the
- * node was running during the whole status request. Two new heartbeats are required, because the
- * first may have been written before a real power failure. */
-static bool node_kept_running(const struct fence_session *s, const struct fence_heartbeat *before)
+/* Two new heartbeats are required, because the first may have been written before a real power
+ * failure. */
+bool fence_node_kept_running(const struct fence_session *s, const struct fence_heartbeat *before)
 {
 	const uint64_t end_ms = clock_now_ms() + HEARTBEAT_WAIT_MS;
 	struct fence_heartbeat last, now;
@@ -131,7 +130,7 @@ static enum fence_outcome report(const struct fence_session *s, const struct tes
 static enum fence_outcome report_off(struct fence_session *s, const struct tested *t,
 				     const struct fence_heartbeat *before)
 {
-	if (before && node_kept_running(s, before)) {
+	if (before && fence_node_kept_running(s, before)) {
 		record_create(s, t->node, t->agent);
 		return report(s, t, FENCE_REPORTED_OFF,
 			      "FAILS: it reports the node as off, but the node is running; ",

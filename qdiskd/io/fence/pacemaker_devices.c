@@ -357,17 +357,11 @@ static void keys_skip(struct examination *x)
 	}
 }
 
-static bool node_is_running(const struct fence_session *s)
-{
-	struct fence_heartbeat heartbeat;
-
-	return s->heartbeat && s->heartbeat(&s->task, &heartbeat);
-}
-
 static enum fence_outcome test_run(struct examination *x)
 {
 	const char *obstacle = fencer_obstacle(x);
-	const bool was_running = node_is_running(x->s);
+	struct fence_heartbeat before;
+	const bool was_running = x->s->heartbeat && x->s->heartbeat(&x->s->task, &before);
 	bool one_fails;
 
 	if (obstacle)
@@ -379,7 +373,7 @@ static enum fence_outcome test_run(struct examination *x)
 	one_fails = findings_send(x);
 
 	/* The answer "off" has counted as a failure. */
-	if (one_fails && !(was_running && node_is_running(x->s)))
+	if (one_fails && !(was_running && fence_node_kept_running(x->s, &before)))
 		return not_tested(x->s, "the node may be off; test again when qdiskd runs on it");
 	if (node_health(x) <= SILENT)
 		return one_fails ? FENCE_FAILED : nothing_fences(x);

@@ -196,6 +196,10 @@ enum fence_outcome fence_test(struct fence_session *s);
 /** Return the more serious of the outcomes of two tests. */
 enum fence_outcome fence_outcome_worse(enum fence_outcome a, enum fence_outcome b);
 
+/** Return true if the incarnation in `before` is still writing heartbeats, which proves that the
+ * node was running during the whole status request. This waits for up to a minute. */
+bool fence_node_kept_running(const struct fence_session *s, const struct fence_heartbeat *before);
+
 /**
  * Return true if the agent has reported the running node as off, and has not passed a test since.
  */

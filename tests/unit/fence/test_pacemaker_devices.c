@@ -42,7 +42,10 @@ static char helpers[QD_PATH_LEN];
 
 static bool heartbeat(const struct fence_task *task, struct fence_heartbeat *ret)
 {
-	(void)task, (void)ret;
+	static uint64_t sequence;
+
+	(void)task;
+	*ret = (struct fence_heartbeat){ .incarnation = 1, .sequence = ++sequence };
 	return node_runs;
 }
 
@@ -213,6 +216,26 @@ CASE(no_query_starts_while_a_fencing_is_pending, one_bmc,
      file("xml", 0644, "<fence_event action='reboot' status='pending'/>"),
      is(test(), FENCE_PENDING), file("pings-bmc", 0644, ""),
      assert_string_equal(probe(), CAN_FENCE FENCE_PROBE_PING), lacks(calls(), "query"))
+
+/* The daemon reports a dead node's last heartbeat until that node has timed out. */
+static bool last_heartbeat(const struct fence_task *task, struct fence_heartbeat *ret)
+{
+	static unsigned requests;
+
+	(void)task;
+	*ret = (struct fence_heartbeat){ .incarnation = 1, .sequence = 7 };
+	return ++requests < 6;
+}
+
+TEST(device_is_not_blamed_if_its_node_dies_during_the_test, one_bmc)
+{
+	struct fence_session *s = session();
+
+	s->heartbeat = last_heartbeat;
+	file("status-bmc", 0644, "3");
+	is(fence_pacemaker_test(s), FENCE_PENDING);
+	has(calls(), "query bmc n2 ");
+}
 
 /* ---- Devices that are slow or hang ---- */
 
