@@ -278,7 +278,10 @@ static bool interrupts_services(const struct status_snapshot *s, enum loss loss,
 
 bool status_can_predict(const struct status_snapshot *s, uint64_t now_ms)
 {
-	return status_quorate(s) && (s->outage.active || !status_disk_unavailable(s, now_ms));
+	/* The vote for a new membership needs the disk, and a request that hangs may never end. */
+	const bool has_disk = !status_disk_unavailable(s, now_ms) && !status_io_hangs(s, now_ms);
+
+	return status_quorate(s) && (s->outage.active || has_disk);
 }
 
 /* ---- Their descriptions ---- */

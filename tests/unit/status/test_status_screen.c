@@ -137,6 +137,16 @@ TEST(status_shows_no_stale_data_while_the_disk_fails, setup)
 	assert_shows("n1    master   HANGS  ");
 }
 
+TEST(status_predicts_nothing_while_the_disk_hangs, setup)
+{
+	all_healthy();
+	assert_shows("IF THIS FAILS");
+	snapshot.io_since_ms = NOW_MS - 1000;
+	assert_shows("HANGS");
+	assert_does_not_show("IF THIS FAILS");
+	assert_shows("Cluster rig cannot be assessed");
+}
+
 CASE(status_reports_a_lost_storage_path, setup, all_healthy(),
      (void)check_finding_parse("warning\tpath-lost\t/dev/qlun has only 1 of 2 paths\tmultipath -ll",
 			       &snapshot.paths),

@@ -435,14 +435,14 @@ CASE(stalled_traffic_suspends_the_verdict, pair_serves_on_n1, snapshot.traffic_s
 TEST(usual_request_on_a_slow_disk_does_not_hang, pair_serves_on_n1)
 {
 	snapshot.io_since_ms = NOW_MS - 600;
-	expect(SURVIVES, ALL);
+	expect("cannot be assessed: this node cannot access the quorum disk", "");
 	has(reply, "\"disk-hangs\"");
 	snapshot.latencies.write.p99_us = 400000;
 	expect(SURVIVES, ALL);
 	has(reply, "\"disk-slow\"");
 	lacks(reply, "\"disk-hangs\"");
 	snapshot.io_since_ms = NOW_MS - 900;
-	expect(SURVIVES, ALL);
+	expect("cannot be assessed: this node cannot access the quorum disk", "");
 	has(reply, "\"disk-hangs\"");
 }
 
