@@ -270,11 +270,29 @@ static void outage_fencing_check(const struct cib *cib, const struct check_input
 		    !fence_node_has_power_device(s, cib, node))
 			check_add_finding(
 				report, QD_SEV_ERROR, "outage-fencing",
-				"configure power fencing for that node, or set outage_mode to 0",
-				"outage mode is on, but Pacemaker has no fence device that is known to turn %.64s off",
+				"enable or configure power fencing for that node, "
+				"or set outage_mode to 0",
+				"outage mode is on, but Pacemaker has no enabled fence device "
+				"that is known to turn %.64s off",
 				node->name);
 	}
 	fence_session_free(s);
+}
+
+static void fence_devices_check(const struct cib *cib, struct check_inputs *inputs,
+				struct check_report *report)
+{
+	if (cib_has_fencing(cib, NULL)) {
+		if (inputs->params->outage_mode)
+			outage_fencing_check(cib, inputs, report);
+	} else if (cib->defines_device && cib->device_count == 0) {
+		check_add_finding(report, QD_SEV_ERROR, "no-stonith",
+				  "enable them: pcs stonith enable DEVICE",
+				  "Pacemaker's fence devices are disabled, so it cannot fence a "
+				  "failed node");
+	} else {
+		inputs->fence_none = true;
+	}
 }
 
 /* Pacemaker learns the result of the heuristics only through the health agent and a rule. */
@@ -317,9 +335,8 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 	inputs->may_use_health = cib.has_health_agent && cib.has_health_rule;
 	inputs->stonith_off = cib.fencing_disabled;
 	policy_check(&cib, inputs->params, report);
-	inputs->fence_none = !cib.fencing_disabled && !cib_has_fencing(&cib, NULL);
-	if (inputs->params->outage_mode && !inputs->stonith_off && !inputs->fence_none)
-		outage_fencing_check(&cib, inputs, report);
+	if (!cib.fencing_disabled)
+		fence_devices_check(&cib, inputs, report);
 	if (inputs->config->heuristic_count || cib.has_health_rule)
 		health_check(&cib, report);
 	return &cib;

@@ -274,6 +274,12 @@ timing_constraint_is_violated() {
 		jq -e '.findings[] | select(.severity == "error" and .name == "parameters")' "$tmp/out" > /dev/null
 }
 usage() { checked 2 --watch && checked 2 extra; }
+disabled_device_is_not_missing() {
+	echo '<cib><configuration><resources><primitive id="f" class="stonith" type="fence_ipmilan">
+		<meta_attributes id="m"><nvpair id="r" name="target-role" value="Stopped"/>
+		</meta_attributes></primitive></resources></configuration></cib>' > "$tmp/cib"
+	finds 1 health-agent no-stonith && grep 'fence devices are disabled' "$tmp/out"
+}
 pacemaker() {
 	conf "$dev" && label_lun
 	echo '<cib><configuration><crm_config><cluster_property_set id="o"><nvpair id="a" name="stonith-enabled" value="False"/>
@@ -281,6 +287,7 @@ pacemaker() {
 	finds 1 health-agent quorum-ignored stonith-off || { rm "$tmp/cib"; return 1; }
 	sed -i 's/stonith-enabled/fencing-enabled/' "$tmp/cib" # the name in Pacemaker 3
 	finds 1 health-agent quorum-ignored stonith-off && echo '<cib/>' > "$tmp/cib" && finds 1 health-agent no-stonith &&
+		disabled_device_is_not_missing &&
 		echo '<cib>' > "$tmp/cib" && finds 0 cib
 	local rc=$?
 	rm "$tmp/cib"
