@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The modes that filter lines: "keys", "text" and "journal"; see redact.h. */
+#include <ctype.h>
 #include <err.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,6 +27,10 @@ static char *line_read(FILE *file)
 
 void redact_keys(FILE *secrets)
 {
+	static struct pattern node = {
+		.source = "^nodelist[.]node[.]([0-9]+[.])?(name|ring0_addr)$"
+	};
+
 	for (char *line; (line = line_read(stdin)); free(line)) {
 		char *value = line;
 		const char *key = strsep(&value, "=");
@@ -33,6 +38,8 @@ void redact_keys(FILE *secrets)
 
 		if (!value)
 			errx(1, "a line does not have the form KEY=VALUE");
+		if (pattern_matches(&node, key))
+			redact_record_node(secrets, value);
 		if (strstr(key, ".exec_"))
 			kept = redact_command(secrets, value);
 		else
@@ -43,7 +50,7 @@ void redact_keys(FILE *secrets)
 
 /* ---- The recorded secrets ---- */
 
-/* The distinct lines of the file SECRETS that are not blank. */
+/* The distinct lines of the file SECRETS whose text is not blank; see enum record_kind. */
 struct secrets {
 	char **text;
 	size_t count;
@@ -63,7 +70,7 @@ static struct secrets secrets_read(FILE *file)
 	struct secrets s = { .count = 0 };
 
 	for (char *line; (line = line_read(file));) {
-		if (line[strspn(line, " \t")] == '\0' || secrets_have(&s, line)) {
+		if (!line[0] || !line[1 + strspn(line + 1, " \t")] || secrets_have(&s, line)) {
 			free(line);
 			continue;
 		}
@@ -84,6 +91,58 @@ static void secrets_free(struct secrets *s)
 
 /* ---- Messages ---- */
 
+/* Return the length of the longest node name in the line that covers `size` bytes at `at`, or 0. */
+static size_t covering_name(const struct secrets *s, const char *line, const char *at, size_t size)
+{
+	size_t longest = 0;
+
+	for (size_t i = 0; i < s->count; i++) {
+		const char *name = s->text[i] + 1;
+
+		if (s->text[i][0] != RECORD_NODE || strlen(name) <= longest)
+			continue;
+		for (const char *p = line; (p = strstr(p, name)) && p <= at; p++) {
+			if (at + size <= p + strlen(name))
+				longest = strlen(name);
+		}
+	}
+	return longest;
+}
+
+/* Return true if the line only names a node where it matches the start of a recorded secret. */
+static bool only_names_node(const struct secrets *s, const char *record, const char *line,
+			    const char *at)
+{
+	const char *secret = record + 1;
+	size_t size = 0;
+
+	while (secret[size] && secret[size] == at[size])
+		size++;
+
+	/* A password that equals a name cannot be told from that name. */
+	if (record[0] == RECORD_PASSWORD)
+		return covering_name(s, line, at, size) > size;
+
+	/* A list of nodes also matches the separator that follows its first name in a message. */
+	while (secret[size] && size > 1 && !isalnum((unsigned char)at[size - 1]))
+		size--;
+	return covering_name(s, line, at, size) > 0;
+}
+
+/* Return the first place at which the line quotes a recorded secret, or NULL. */
+static const char *secret_find(const struct secrets *s, const char *record, const char *line)
+{
+	const size_t size = strnlen(record + 1, REDACT_MATCH_BYTES);
+
+	if (record[0] == RECORD_NODE)
+		return NULL;
+	for (const char *at = line; (at = memmem(at, strlen(at), record + 1, size)); at++) {
+		if (!only_names_node(s, record, line, at))
+			return at;
+	}
+	return NULL;
+}
+
 /* Return the start of the first secret in the line, or NULL. */
 static const char *first_secret(const struct secrets *s, const char *line)
 {
@@ -93,11 +152,15 @@ static const char *first_secret(const struct secrets *s, const char *line)
 			  "failing on this node: ",
 		.ignores_case = true,
 	};
+	/* The warning about a slow heuristic has no quotes around the command. */
+	static struct pattern unquoted = { .source = "heuristic .*: with interval " };
 	regmatch_t match;
 	const char *first = pattern_find(&introduction, line, &match) ? line + match.rm_eo : NULL;
 
+	if (pattern_find(&unquoted, line, &match) && (!first || line + match.rm_so < first))
+		first = line + match.rm_so + strlen("heuristic ");
 	for (size_t i = 0; i < s->count; i++) {
-		const char *found = strstr(line, s->text[i]);
+		const char *found = secret_find(s, s->text[i], line);
 
 		if (found && (!first || found < first))
 			first = found;
@@ -159,9 +222,15 @@ static void entry_print(const struct secrets *s, char *line)
 {
 	/* qdiskd quotes agents and hooks, each after a fixed introduction. */
 	static struct pattern introduction = { .source = " output: |event hooks: " };
+	/* The time, the host and the program are not part of the message. */
+	static struct pattern header = { .source = "^[0-9][^ ]+ [^ ]+ [^ :]+:" };
 	const char *secret;
 	regmatch_t match;
 
+	if (pattern_find(&header, line, &match)) {
+		printf("%.*s", (int)match.rm_eo, line);
+		line += match.rm_eo;
+	}
 	if (!pattern_find(&introduction, line, &match)) {
 		message_print(s, line);
 		return;

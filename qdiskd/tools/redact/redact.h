@@ -5,7 +5,7 @@
  *
  *	xml	filter a cluster.conf or a CIB, and append the removed values to the file SECRETS
  *	keys	do the same for the output of "qdisk-setup-helper list"
- *	text	cut each line at the first value from SECRETS
+ *	text	cut each line at the first value from SECRETS that is not part of a node's name
  *	journal	do the same for the output of "journalctl -o short-iso", and remove the entries and
  *		quotations that may contain the output of an agent
  *
@@ -21,6 +21,16 @@
 
 /** The text that replaces a secret. */
 #define REDACT_MARK "[removed]"
+
+/** Messages truncate long values, so this many bytes from the start of a secret identify it. */
+#define REDACT_MATCH_BYTES 12u
+
+/** The first character of a line in the file SECRETS, which says what the rest of the line is. */
+enum record_kind {
+	RECORD_PASSWORD = 'P', /* a removed value whose name says that it is secret */
+	RECORD_VALUE = 'V',    /* any other removed value */
+	RECORD_NODE = 'N',     /* the name of a node, which is public */
+};
 
 /* ---- Regular expressions (pattern.c) ---- */
 
@@ -70,6 +80,9 @@ struct remainder redact_secret(FILE *secrets, const char *name, const char *valu
 /** Keep the value if its name is allowed and it is not a URL. Otherwise call redact_secret(). */
 struct remainder redact_value(FILE *secrets, const char *name, const char *value,
 			      struct pattern *allowed);
+
+/** Record a node's name, with and without its domain, so that it remains in messages. */
+void redact_record_node(FILE *secrets, const char *name);
 
 /** Keep the program of a shell command, and call redact_secret() for the rest. */
 struct remainder redact_command(FILE *secrets, const char *command);

@@ -5,7 +5,7 @@
 #include "qd_format.h"
 #include "redact.h"
 
-#define RECORDED_BYTES	12u /* only the start is recorded, because messages truncate long values */
+#define RECORDED_BYTES	512u /* this exceeds the length of any host name */
 #define VALUE_BYTES_MIN 4u
 #define WORD_BYTES_MIN	6u
 #define WORD_SEPARATORS " \t\n=:\"'"
@@ -20,8 +20,25 @@ const char *redact_xml_escape(char c)
 	return references[(uint8_t)c];
 }
 
+/* Messages are filtered line by line, so record each line that begins in the identifying bytes. */
+static void record_lines(FILE *secrets, enum record_kind kind, const char *text)
+{
+	for (size_t at = 0, size; at < strnlen(text, REDACT_MATCH_BYTES); at += size + 1) {
+		size = strcspn(text + at, "\n");
+
+		/* main() checks the stream. */
+		(void)fprintf(secrets, "%c%.*s\n", (char)kind, (int)size, text + at);
+	}
+}
+
+void redact_record_node(FILE *secrets, const char *name)
+{
+	(void)fprintf(secrets, "%c%.*s\n", RECORD_NODE, (int)strcspn(name, "\n"), name);
+	(void)fprintf(secrets, "%c%.*s\n", RECORD_NODE, (int)strcspn(name, ".\n"), name);
+}
+
 /* Record the start of the text as it is, with backslash escapes, and with the escapes of XML. */
-static void record(FILE *secrets, const char *text, size_t size)
+static void record(FILE *secrets, enum record_kind kind, const char *text, size_t size)
 {
 	char plain[RECORDED_BYTES + 1] = "", quoted[sizeof(plain)] = "", xml[sizeof(plain)] = "";
 
@@ -33,18 +50,30 @@ static void record(FILE *secrets, const char *text, size_t size)
 		qd_text_add(quoted, sizeof(quoted), "%s%s", strpbrk(c, "\"\\") ? "\\" : "", c);
 		qd_text_add(xml, sizeof(xml), "%s", reference ? reference : c);
 	}
-	(void)fprintf(secrets, "%s\n%s\n%s\n", plain, quoted, xml); /* main() checks the stream */
+	record_lines(secrets, kind, plain);
+	record_lines(secrets, kind, quoted);
+	record_lines(secrets, kind, xml);
 }
 
-static void record_words(FILE *secrets, const char *text)
+static void record_words(FILE *secrets, enum record_kind kind, const char *text)
 {
 	while (*text) {
 		const size_t size = strcspn(text, WORD_SEPARATORS);
 
 		if (size >= WORD_BYTES_MIN)
-			record(secrets, text, size);
+			record(secrets, kind, text, size);
 		text += size + strspn(text + size, WORD_SEPARATORS);
 	}
+}
+
+static bool is_password(const char *name)
+{
+	static struct pattern password = {
+		.source = "passw|secret|community|credential|(^|[._])key$",
+		.ignores_case = true,
+	};
+
+	return pattern_matches(&password, name);
 }
 
 /*
@@ -55,14 +84,10 @@ static bool cuts_messages(const char *name, const char *value)
 {
 	static struct pattern user = { .source = "user username login", .is_list = true };
 	static struct pattern boolean = { .source = "true false", .is_list = true };
-	static struct pattern password = {
-		.source = "passw|secret|community|credential|(^|[._])key$",
-		.ignores_case = true,
-	};
 
 	if (pattern_matches(&user, name))
 		return false;
-	if (pattern_matches(&password, name))
+	if (is_password(name))
 		return true;
 	return strlen(value) >= VALUE_BYTES_MIN && !pattern_matches(&boolean, value);
 }
@@ -70,8 +95,10 @@ static bool cuts_messages(const char *name, const char *value)
 struct remainder redact_secret(FILE *secrets, const char *name, const char *value)
 {
 	if (cuts_messages(name, value)) {
-		record(secrets, value, strlen(value));
-		record_words(secrets, value);
+		const enum record_kind kind = is_password(name) ? RECORD_PASSWORD : RECORD_VALUE;
+
+		record(secrets, kind, value, strlen(value));
+		record_words(secrets, kind, value);
 	}
 	return (struct remainder){ .is_cut = true };
 }

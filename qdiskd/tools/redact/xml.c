@@ -90,6 +90,9 @@ static struct remainder attribute_filter(struct walk w, const xmlAttr *attribute
 
 	if (attribute->ns)
 		return redact_secret(w.secrets, name, value);
+	if ((is_named(element, "node") && strcmp(name, "uname") == 0) ||
+	    (is_named(element, "clusternode") && strcmp(name, "name") == 0))
+		redact_record_node(w.secrets, value);
 	if (is_named(element, "heuristic") && strcmp(name, "program") == 0)
 		return redact_command(w.secrets, value);
 

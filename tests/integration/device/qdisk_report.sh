@@ -66,7 +66,7 @@ common_words_remain() {
 }
 existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
 
-plan 31
+plan 42
 check secrets_are_removed report_is_clean first
 check other_facts_remain facts_remain
 check common_words_do_not_cut_messages common_words_remain
@@ -122,3 +122,29 @@ check earliest_secret_cuts_a_message is_hidden 'ZZ_2 ZZ_1' '<a x="ZZ_1" y="ZZ_2"
 check allowed_value_stays_escaped is_unchanged '<a id="" name="&lt;&quot;&amp;&#10;"/>'
 check unwritable_secrets_are_an_error fails xml /dev/full
 check missing_secrets_are_an_error fails text "$tmp/none"
+
+node=dbnode1.example.com
+# entry_becomes NAME VALUE MESSAGE [RESULT]: filter a journal entry, given one resource parameter.
+entry_becomes() {
+	local header='2026-01-05T10:00:00+00:00 dbhost qdiskd[7]:'
+	filter "<a><nvpair name='$1' value='$2'/><node uname='$node'/></a>" &&
+		grep -F 'value="[removed]"' "$tmp/xml" &&
+		qdisk-redact journal "$tmp/secrets" <<< "$header $3" | grep -Fx "$header ${4-$3}"
+}
+is_cut() { entry_becomes "$1" "$2" "$node got $2 today" "$node got [removed]"; }
+names_remain() {
+	filter '<a x="first" y="second"><clusternode name="first"/></a>' &&
+		qdisk-redact keys "$tmp/secrets" <<< nodelist.node.0.name=second &&
+		qdisk-redact text "$tmp/secrets" <<< 'first second' | grep -x 'first second'
+}
+check node_name_remains entry_becomes hostname $node "fence $node success"
+check listed_node_remains entry_becomes node_list "$node dbnode2" "fence $node success"
+check short_node_name_remains entry_becomes hostname dbnode1 "dbnode1 is $node"
+check host_of_an_entry_remains entry_becomes hostname dbhost started
+check node_names_from_other_files_remain names_remain
+check secret_that_begins_with_a_node_name_is_cut is_cut connect "$node,ZZ"
+check secret_that_adds_only_punctuation_is_cut is_cut auth "$node!"
+check secret_that_is_part_of_a_node_name_is_cut is_cut auth example
+check password_that_is_part_of_a_node_name_is_cut is_cut passwd node
+check password_that_is_a_node_name_is_cut entry_becomes passwd $node "got $node" 'got [removed]'
+check truncated_secret_is_cut entry_becomes auth "$node,ZZ_long" "got $node,ZZ" 'got [removed]'
