@@ -12,6 +12,7 @@
 #include "history.h"
 #include "chart.h"
 #include "report_style.h"
+#include "daemon/status/server.h"
 #include "tools/client/text.h"
 #include "io/system/command_output.h"
 #include "io/system/libexec.h"
@@ -200,6 +201,43 @@ void report_write(const struct report *r, FILE *out)
 }
 
 /* ---- The command ---- */
+
+/* Return the start of the heuristic's command that the text quotes, or NULL. */
+static char *command_find(char *text)
+{
+	while ((text = strcasestr(text, "heuristic"))) {
+		text += strlen("heuristic");
+		text += strspn(text, ": ");
+		if (*text == '\'' || *text == '"')
+			return text + 1;
+	}
+	return NULL;
+}
+
+/* A command may contain quotes, so the text after it remains only if the event has its length. */
+static void arguments_hide(struct qd_eventlog_event *e)
+{
+	char *start = command_find(e->text), command[QD_PROGRAM_LEN] = "",
+	     rest[sizeof(e->text)] = "";
+	size_t length = e->detail.command_length;
+
+	if (!start)
+		return;
+	length = length && length < UINT8_MAX ? strnlen(start, length) : strlen(start);
+	qd_text_add(command, sizeof(command), "%.*s", (int)length, start);
+	qd_text_add(rest, sizeof(rest), "%s", start + length);
+	status_redact_command(command);
+	*start = '\0';
+	qd_text_add(e->text, sizeof(e->text), "%s%s", command, rest);
+	e->detail.command_offset = (uint8_t)(start - e->text);
+	e->detail.command_length = (uint8_t)strnlen(command, UINT8_MAX);
+}
+
+void report_hide_arguments(struct timeline *timeline)
+{
+	for (uint32_t i = 0; i < timeline->count; i++)
+		arguments_hide(&timeline->event[i].data);
+}
 
 /* Start journalctl. The page is meant to be passed on, so qdisk-redact removes the output of agents.
  * The result has no stream if the programs cannot be run. */

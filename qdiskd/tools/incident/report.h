@@ -17,6 +17,10 @@ struct report {
 	FILE *journal;	  /* this node's log messages; NULL to omit them */
 };
 
+/** Remove the arguments of heuristics from all events. Call this after timeline_finish(), which
+ * tells heuristics apart by their commands. */
+void report_hide_arguments(struct timeline *timeline);
+
 /** Write the HTML page to `out`. Reads r->journal but does not close it. Not reentrant. */
 void report_write(const struct report *r, FILE *out);
 

@@ -426,6 +426,8 @@ static int records_read(const struct options *o, const struct why *why, struct t
 	timeline->storage = path[0] && !is_device(path) ? STORAGE_FILE : STORAGE_DEVICE;
 	host_facts_add(&why->corosync, area, timeline);
 	now_finish_timeline(timeline, why->status, why->now_ms);
+	if (why->what == WHY_PAGE)
+		report_hide_arguments(timeline);
 	return TOOL_OK;
 }
 

@@ -7,7 +7,7 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 9
+plan 11
 tool=$BUILD/qdisk-tool
 now=$(date +%s)
 
@@ -17,6 +17,7 @@ printf '#!/bin/sh\necho "2026-12-20T03:12:07 n1 corosync: </pre><script>alert(2)
 echo 'echo "$*" | grep -qw _UID=0 || echo "2026-12-20T03:12:07 n1 qdiskd: forged by a user"' >> "$tmp/bin/journalctl"
 cat >> "$tmp/bin/journalctl" <<'EOF'
 printf '2026-12-20T03:12:08 n1 %s\n' 'qdiskd[7]: agent fence_apc output: -A Wh1sper' \
+	'qdiskd[7]: heuristic probe Wh1sper: with interval 9000 ms, replacing a master' \
 	'pacemaker-fenced[9]:  warning: fence_apc[8] stderr: [ notice: Quorum lost -A Wh1sper ]' \
 	'pacemaker-controld[6]:  notice: db_start_0@n1 output [ Wh1sper ]' \
 	'pacemaker-controld[6]:  notice: Peer n2 was terminated (reboot) by n1 on behalf of pacemaker-controld.6: OK'
@@ -99,6 +100,16 @@ later_fault() {
 		grep -q '^Before: node 2 was fenced ([-0-9]* [:0-9]*)' "$tmp/stdout" || because "$(cat "$tmp/stdout")"
 }
 check newest_incident_is_the_headline_and_a_recent_fencing_is_mentioned later_fault
+
+no_heuristic_arguments() {
+	event 1 3 heuristic-down 1 "Heuristic: 'snmpget -c 'Wh1sper' switch' DOWN (3/3)" &&
+		event 1 2 heuristic-up 1 "Heuristic: 'KEY=Wh1sper probe' UP" || return 1
+	run "$tool" why -v -c "$dev"
+	grep -q Wh1sper "$tmp/stdout" || because "the events were not recorded" || return 1
+	run "$tool" why --html -c "$dev"
+	! grep Wh1sper "$tmp/stdout" && grep -F 'snmpget ...' "$tmp/stdout"
+}
+check report_omits_the_arguments_of_heuristics no_heuristic_arguments
 
 full_disk() {
 	rc=0
