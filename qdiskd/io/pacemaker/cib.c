@@ -420,7 +420,9 @@ static bool has_dependents(const struct clusterconf_element *top, const char *id
 	return is_ordered_first(top, id);
 }
 
-static bool precedes_service_in_group(const struct clusterconf_element *e)
+/* The later members of a group restart too, and so does whatever is ordered after them. */
+static bool precedes_service_in_group(const struct clusterconf_element *top,
+				      const struct clusterconf_element *e)
 {
 	if (strcmp(e->parent->name, "group") != 0)
 		return false;
@@ -429,6 +431,24 @@ static bool precedes_service_in_group(const struct clusterconf_element *e)
 
 		if (!clusterconf_is(template ? template : e, "class", "stonith"))
 			return true;
+		if (has_dependents(top, clusterconf_get(e, "id")) ||
+		    has_dependents(top, clusterconf_get(e, "template")))
+			return true;
+	}
+	return false;
+}
+
+/* Return true if another resource refers to the device's parameters, and would change with them. */
+static bool shares_parameters(const struct clusterconf_element *top,
+			      const struct clusterconf_element *device)
+{
+	for_each_child (set, device, "instance_attributes") {
+		const char *id = clusterconf_get(set, "id");
+
+		for_each_below (other, top, "instance_attributes") {
+			if (id && clusterconf_is(other, "id-ref", id))
+				return true;
+		}
 	}
 	return false;
 }
@@ -441,7 +461,8 @@ bool cib_edit_restarts(const struct cib *cib, const struct clusterconf_element *
 		if (has_dependents(top, clusterconf_get(e, "id")))
 			return true;
 	}
-	return cib->unfences || precedes_service_in_group(device) ||
+	return cib->unfences || precedes_service_in_group(top, device) ||
+	       shares_parameters(top, device) ||
 	       has_dependents(top, clusterconf_get(device, "template"));
 }
 

@@ -139,7 +139,8 @@ bool cib_needs_evaluation(const struct clusterconf_element *e);
 /**
  * Return true if Pacemaker may restart services when a parameter of this fence device changes.
  * In a cluster that uses unfencing, a change of any fence device makes it unfence again, and
- * restart what runs on the unfenced nodes. It also restarts what is ordered after the device.
+ * restart what runs on the unfenced nodes. It also restarts what is ordered after the device,
+ * or shares its parameters.
  */
 bool cib_edit_restarts(const struct cib *cib, const struct clusterconf_element *device);
 

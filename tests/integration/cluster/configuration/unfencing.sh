@@ -93,6 +93,13 @@ with_service() {
 }
 in_group() { with_service "$@" | group both; }
 with_order() { with_service "$@"; echo "<rsc_order id='order' first='fence' then='service'/>"; }
+with_order_after_its_group() {
+	{ primitive fence stonith:fence_ipmilan "$@"; primitive next stonith:fence_ipmilan; } |
+		group devices
+	primitive service ocf:pacemaker:Dummy
+	echo "<rsc_order id='order' first='next' then='service'/>"
+}
+with_shared_parameters() { with_service "$@" | sed "s/id='service-params'/id-ref='fence-params'/"; }
 
 device_is_kept() {	# RESOURCES
 	manager_is none
@@ -112,6 +119,8 @@ device_with_unfencing_template_is_kept() { device_is_kept with_template; }
 power_device_beside_unfencing_is_kept() { device_is_kept beside_unfencing; }
 device_in_the_group_of_a_service_is_kept() { device_is_kept in_group; }
 device_ordered_before_a_service_is_kept() { device_is_kept with_order; }
+device_ordered_through_its_group_is_kept() { device_is_kept with_order_after_its_group; }
+device_with_shared_parameters_is_kept() { device_is_kept with_shared_parameters; }
 
 saved_delay_is_not_restored_once_unfencing_is_used() {
 	beside_unfencing meta_qdisk-saved-delay=5 | cib_write
@@ -131,6 +140,8 @@ scenario device_with_unfencing_template_is_kept
 scenario power_device_beside_unfencing_is_kept
 scenario device_in_the_group_of_a_service_is_kept
 scenario device_ordered_before_a_service_is_kept
+scenario device_ordered_through_its_group_is_kept
+scenario device_with_shared_parameters_is_kept
 scenario saved_delay_is_not_restored_once_unfencing_is_used
 client_start
 scenario add_does_not_interrupt_the_service
