@@ -51,7 +51,8 @@ intended_difference() {
 	power_after_disk_loss:*) echo "lost resets: $tko" ;;
 	request_after_disk_loss:* | request_with_hung_qdiskd:*)
 		echo "restarts resets unfenced downtime: $tko" ;;
-	power_and_disk:*:2:fast) echo "downtime: the survivor waits for its round in the race" ;;
+	power_and_disk:*:2:fast | request_without_qdiskd:*:2:????)
+		echo "downtime: the survivor waits for its round in the race" ;;
 	power_and_disk:*:3:fast) echo "lost: three nodes have no outage mode" ;;
 	switch:*:3:*) echo "restarts resets downtime: three nodes have no outage mode" ;;
 	esac
