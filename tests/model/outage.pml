@@ -310,7 +310,7 @@ end:	do
 			d_step { read_begins(); when(!has(i, slow_reads), observe_read(); io_ends()) }
 
 		/* The disk. A mark expires only when its node has no grant, and no vote that the mark covers.
-		 * A vote without a deadline goes on counting, as it does in a stalled corosync. */
+		 * A vote without a deadline still counts, as it does in a stalled corosync. */
 		:: n.writing -> if :: choice = 3 :: choice = 1 :: choice = 0 fi;
 			d_step { write_ends((choice % 2), (choice / 2)) }
 		:: d_step { n.reading -> observe_read(); io_ends() }

@@ -184,7 +184,7 @@ static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_pa
 					  const struct qd_guard_request *request, bool barred,
 					  bool casts, uint64_t now_ms)
 {
-	/* A vote that could be cast anew at any time does no harm by lasting. */
+	/* The vote needs no deadline while the guard would let every new cast pass. */
 	const bool has_deadline = barred || !qd_guard_unrivaled(g, p);
 
 	if (has_deadline && mark_expires_with_vote(g, p, now_ms))

@@ -154,8 +154,8 @@ static void abdicate(struct qd_state *s, enum qd_logmsg_id reason, uint32_t othe
 
 /* Return a peer whose bid to replace this node should win, or 0.
  *
- * A master that has paused once may pause again, and each of its heartbeats in between would hold
- * back the takeover anew. A change of master costs nothing while all nodes are members and need no
+ * A master that has paused once may pause again, and each of its heartbeats in between would
+ * restart the peer's wait. A change of master costs nothing while all nodes are members and need no
  * vote from the disk. */
 static uint32_t waiting_bidder(const struct qd_state *s)
 {

@@ -94,7 +94,7 @@ refused() {
 	! machine 1 dpkg -r qdisk && grep -q 'systemctl stop qdiskd' "$at/log" && [ "$(daemon)" = "$before" ] && votes
 }
 
-# The unit stands in for Pacemaker's, and has its dependencies on corosync.
+# This test unit depends on corosync in the same way as Pacemaker's unit.
 # The node's <unfence> device fails until the file /run/data-disk exists.
 unfencing_configure() {
 	machine 1 sh -es <<-'END'
