@@ -78,6 +78,7 @@ check() {
 took_between() {
 	for _ in 1 2 3 4 5; do
 		[ "$took_ms" -gt "$3" ] || break
+		echo "# rerun: $1: took $took_ms ms, expected $2 to $3"
 		start_ms=$(now_ms)
 		xargs -0 -a "$dir/ran" timeout -k 1 30 >/dev/null 2>&1
 		took_ms=$(($(now_ms) - start_ms))

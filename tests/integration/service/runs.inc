@@ -11,6 +11,18 @@ control_of() { if [ "$1" = conf ]; then echo none-conf; else echo none; fi; }
 
 pick() { picked=${*:RANDOM % $# + 1:1}; }
 
+# On exit, remove the temporary results, unless the script has failed or asks for a rerun.
+results_dispose() {
+	local status=$? kept
+	if [ $status != 0 ]; then
+		kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-failed.service.XXXXXX") || return
+		chmod 755 "$kept"
+		cp "$results"/* "$kept"
+		diag "the logs are in $kept"
+	fi
+	rm -rf "$results"
+}
+
 # Skip the script if it cannot run here, and otherwise create the directory $results.
 runs_prepare() {
 	local tool
@@ -19,7 +31,7 @@ runs_prepare() {
 		command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
 	done
 	results=${SERVICE_RESULTS:-$(mktemp -d)}
-	[ -n "${SERVICE_RESULTS:-}" ] || trap 'rm -rf "$results"' EXIT
+	[ -n "${SERVICE_RESULTS:-}" ] || trap results_dispose EXIT
 	mkdir -p "$results"
 }
 

@@ -93,16 +93,18 @@ everybody_joins() {
 # A row that fails because the machine is busy is tried up to three times. After that, the script
 # asks the test runner to run it again with no other tests in parallel.
 row() {
-	local name=$1
+	local name=$1 attempt
 	# shellcheck disable=SC2053	# a pattern is intended
 	[[ $name == ${EVERYDAY_ONLY:-*} ]] || return 0
 	[ -n "$BOOTED" ] || cluster_boots
 	cost_none
 	VERDICT=busy WHY="no time is left, the machine is too busy"
-	for _ in 1 2 3; do
+	for attempt in 1 2 3; do
 		[ "$SECONDS" -lt $((RIG_LIMIT - 160)) ] || break
+		[ $attempt = 1 ] || rerun_announce "$name: $WHY"
 		row_play "$@"
 		diag "$name: ${WHY:-$SEEN}"
+		[ "$VERDICT" = ok ] || scenario_save everyday
 		[ "$VERDICT" = busy ] || break
 	done
 	if [ "$VERDICT" = busy ]; then
@@ -112,7 +114,7 @@ row() {
 	table_row "$name" "$2" "$VERDICT" >> "$RIG_TOP/table"
 	case $VERDICT in
 	ok) ok "$name" ;;
-	FAIL) not_ok "$name"; scenario_save everyday ;;
+	FAIL) not_ok "$name" ;;
 	esac
 }
 row_long() { [ -z "${RIG_LONG:-}" ] || row "$@"; }

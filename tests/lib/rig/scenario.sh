@@ -11,7 +11,7 @@
 # than half an interval, tests/lib/tools/run repeats the script when no other test is running. A failure
 # in the last run is final. A split brain is never retried, because load must not cause one.
 #
-# On failure, print the failing line and save the logs, the samples and the disk image.
+# On every failure, print the failing line and save the logs, the samples and the disk image.
 scenario() {
 	local began=$SECONDS verdict stall_ms=${LATE_MS:-0}
 	lateness_begin
@@ -20,15 +20,14 @@ scenario() {
 	lateness_end
 	# A stall late in the previous scenario may have cost a node without failing that scenario.
 	[ "$LATE_MS" -le "$stall_ms" ] || stall_ms=$LATE_MS
+	# Print the details first: the runner takes the lines before a failure as its reason.
+	[ $verdict = 0 ] || scenario_save "$1"
 	if [ $verdict = 1 ] && [ "$stall_ms" -gt $((${CONF_INTERVAL_MS:-100} / 2)) ]; then
 		retry_alone "$1: the machine stood still for $stall_ms ms"
 	fi
 	if [ $verdict = 0 ]; then
 		ok "$1"
 	else
-		# Print the details first: the runner takes the lines before a failure as its
-		# reason.
-		scenario_save "$1"
 		not_ok "$1"
 		scenario_reset
 	fi
@@ -111,5 +110,5 @@ scenario_save() {
 	done
 	tail -n 12 "$kept/samples" | sed 's/^/# /'
 	tail -n 8 "$kept/events" | sed 's/^/# /'
-	diag "everything else is in $kept"
+	diag "the logs are in $kept"
 }

@@ -25,6 +25,7 @@ skip() {
 
 # retry_alone REASON...: a test has failed, possibly because the machine was busy. If tests/lib/tools/run
 # will run this script again alone, end it. Otherwise return: the caller must report the failure.
+# The caller must have printed what failed and saved its logs.
 retry_alone() {
 	if [ -n "${TESTS_MAY_RETRY:-}" ] && [ "$tap_failed" = 0 ]; then
 		echo "Bail out! $*"
@@ -32,6 +33,10 @@ retry_alone() {
 	fi
 	diag "$*"
 }
+
+# rerun_announce REASON...: the script itself is about to repeat a failed test. The runner counts
+# that, and prints the diagnostics since the last test.
+rerun_announce() { diag "rerun: $*"; }
 
 # diag TEXT...: print a TAP diagnostic line.
 diag() { echo "# $*"; }

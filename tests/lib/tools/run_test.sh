@@ -42,13 +42,14 @@ failing_scenario=". '$here/../rig/scenario.sh'"'
 	tap_done'
 
 check program_that_is_always_too_busy_fails \
-	counts "0 passed, 1 failed, 0 skipped" 'echo "Bail out! busy"; exit 75'
+	counts "After 2 reruns: 0 passed, 1 failed, 0 skipped" 'echo "Bail out! busy"; exit 75'
 check program_that_passes_when_run_alone_passes \
-	counts "1 passed, 0 failed, 0 skipped" '[ "$attempt" != 1 ] || retry_alone busy; ok a; tap_done'
+	counts "After 1 rerun: 1 passed, 0 failed, 0 skipped" \
+	'[ "$attempt" != 1 ] || retry_alone busy; ok a; tap_done'
 check failure_before_a_request_to_retry_is_kept \
 	counts "0 passed, 1 failed, 0 skipped" '[ "$attempt" != 1 ] || { not_ok a; echo 1..1; exit 75; }; ok a; tap_done'
 check scenario_that_keeps_failing_on_a_busy_machine_fails_and_the_next_one_runs \
-	counts "1 passed, 1 failed, 0 skipped" "$failing_scenario"
+	counts "After 2 reruns: 1 passed, 1 failed, 0 skipped" "$failing_scenario"
 check skip_followed_by_a_crash_fails \
 	counts "0 passed, 1 failed, 1 skipped" 'echo "1..0 # SKIP no root"; exit 1'
 check failed_test_with_a_skip_comment_fails \
@@ -62,4 +63,38 @@ quiet_output_is_complete() {
 		grep -q cause "$dir/output" && grep -q detail "$dir/output"
 }
 check quiet_output_has_failures_and_the_reasons_for_skips quiet_output_is_complete
+
+output_has() { grep -q -- "$1" "$dir/output" || { diag "the output lacks '$1'"; return 1; }; }
+
+# A scenario that finds a fenced node in its first two runs, on a machine that looks busy.
+racing_scenario=". '$here/../rig/scenario.sh'; RIG_FAILED='$dir' RIG_ST='$dir' RIG_N=0"'
+	for name in mark rig_now lun_release assert_no_split_brain samples_since lateness_begin; do
+		eval "$name() { :; }"
+	done
+	lateness_end() { LATE_MS=1000; }
+	echo "run $attempt" > "$RIG_ST/events"
+	no_node_fenced() { [ "$attempt" = 3 ] || { diag "n1 was fenced"; false; }; }
+	scenario no_node_fenced
+	tap_done'
+rerun_keeps_the_evidence() {
+	counts "After 2 reruns: 1 passed, 0 failed, 0 skipped" "$racing_scenario" &&
+		output_has 'n1 was fenced' && output_has 'failed: no_node_fenced' &&
+		output_has "the logs are in $dir/qdisk-failed" &&
+		[ "$(sort "$dir"/qdisk-failed.no_node_fenced.*/events | xargs)" = "run 1 run 2" ]
+}
+check rerun_prints_the_failed_assertion_and_keeps_the_logs rerun_keeps_the_evidence
+
+own_rerun_is_shown() {
+	counts "After 1 rerun: 1 passed, 0 failed, 0 skipped" \
+		'diag cause; rerun_announce busy; ok a; tap_done' && output_has cause
+}
+check rerun_within_a_program_is_counted_and_shown own_rerun_is_shown
+
+strictly() { TESTS_STRICT=1 "$@"; }
+check strict_run_fails_for_a_program_that_skips_itself \
+	strictly counts "0 passed, 1 failed, 1 skipped" 'echo "1..0 # SKIP no jq"'
+check strict_run_fails_for_a_program_that_skips_each_test \
+	strictly counts "0 passed, 1 failed, 1 skipped" 'skip a "no jq"; tap_done'
+check strict_run_accepts_a_single_skip \
+	strictly counts "1 passed, 0 failed, 1 skipped" 'ok a; skip b "no jq"; tap_done'
 tap_done

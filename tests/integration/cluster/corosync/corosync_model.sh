@@ -163,12 +163,14 @@ compared() {
 # judge FILE NAME: compare up to three times, and print "ok", "not_ok" or "busy" followed by NAME. A
 # wrong model disagrees every time, whereas a busy machine causes only occasional mismatches.
 judge() {
-	local verdict
-	for _ in 1 2 3; do
+	local verdict attempt
+	for attempt in 1 2 3; do
+		[ $attempt = 1 ] || rerun_announce "$2: the comparison has failed"
 		lateness_begin
 		if compared "$1"; then verdict=ok; else verdict=not_ok; fi
 		lateness_end
 		[ $verdict != ok ] || break
+		scenario_save "$2"
 		diag "this machine stood still for $LATE_MS ms"
 		[ "$LATE_MS" -lt $TOO_LATE_MS ] || verdict=busy
 	done
@@ -234,7 +236,8 @@ for i in "${!lanes[@]}"; do
 		busy)
 			retry_alone "$name: the times differ, and the machine was busy"
 			not_ok "$name" ;;
-		*) diag "${verdict###}" "$name" ;;
+		'#') diag "$name" ;;
+		*) diag "$verdict $name" ;;
 		esac
 	done < "$RIG_TOP/lane.$i"
 done
