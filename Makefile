@@ -212,6 +212,7 @@ define demo_quorum
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
 endef
 define demo_failover
+	$(Q)tests/lib/tools/packages.sh --rig
 	$(Q)tests/lib/tools/packages.sh
 	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/failover.sh
@@ -219,6 +220,7 @@ endef
 
 .PHONY: playground
 playground:
+	$(Q)tests/lib/tools/packages.sh --rig
 	$(Q)tests/lib/tools/packages.sh
 	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/playground/start.sh
@@ -273,7 +275,7 @@ define lint_c
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 endef
 define lint_text
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/io/*/qdisk-* qdiskd/tools/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) tests/lib/tools/run tests/lib/tools/coverage tests/lib/tools/days tests/lib/tools/progress tests/lib/tools/root .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/io/*/qdisk-* qdiskd/tools/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) $(addprefix tests/lib/tools/,run coverage days progress root privileged unprivileged) .ci/run | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 	$(Q)tests/mutants/run.sh --check
 endef

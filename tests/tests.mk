@@ -89,6 +89,8 @@ check_mutants := tests/mutants/run.sh
 check_model := tests/model/check.sh
 check_heuristics := $(sort $(wildcard tests/integration/heuristics/*.sh))
 check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(sort $(wildcard tests/integration/device/*.sh))
+# These need large packages, which only check-all installs.
+check_large := $(patsubst %,tests/integration/device/%.sh,metrics report_layout)
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
 	discover probe pacemaker host texts liveness_msg cpg data
 check_fuzz := tests/fuzz/smoke.sh
@@ -157,13 +159,13 @@ suites_without_root := unit sim model mutants fuzz
 # The tests of `make check`, and their environment. The longest test comes first. Tests that load all
 # CPUs are left to check-all.
 short_tests := tests/integration/service/cable.sh $(short_sim) $(check_promises) \
-	$(check_device) $(check_heuristics) $(check_unit)
+	$(filter-out $(check_large),$(check_device)) $(check_heuristics) $(check_unit)
 short_env := ROUNDS=3
 
 ifeq ($(TESTS),)
   # Run these tests in parallel, because the cluster tests mostly wait.
   selected_needs = $(short_programs)
-  selected_run = $(as_root) $(short_env) $(run) $(quiet) -j 5 $(short_tests)
+  selected_run = $(as_root) --if-possible $(short_env) $(run) $(quiet) -j 5 $(short_tests)
 else
   selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(filter $B/%,$t) $(if $(filter $T/unit/%,$t),,$(helpers) $T/sim)))
   selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) $(quiet) \
@@ -171,11 +173,11 @@ else
 endif
 
 # `check` is for interactive use and takes five minutes on two CPUs. `check-all` runs everything
-# that fits into an hour. Both install missing packages, unless TESTS is set.
+# that fits into an hour. Both install missing packages; with TESTS, only those for the build.
 .PHONY: check check-all
 check:
-	$(if $(TESTS),,$(Q)tests/lib/tools/packages.sh)
 	$(if $(filter device cluster tests/integration/%,$(TESTS)),$(Q)tests/lib/tools/packages.sh --rig)
+	$(Q)tests/lib/tools/packages.sh $(if $(TESTS),--unit)
 	$(if $(strip $(selected_needs)),$(Q)$(build) $(sort $(selected_needs)))
 	$(if $(filter fuzz,$(TESTS)),$(Q)$(build) tests FUZZ=1)
 	$(Q)$(if $(COVERAGE),tests/lib/tools/coverage $B) $(selected_run)

@@ -110,3 +110,8 @@ __attribute__((weak)) int main(void)
 {
 	return tests_run(NULL, NULL);
 }
+
+bool test_is_privileged(void)
+{
+	return geteuid() == 0 && !getenv("TESTS_UNPRIVILEGED");
+}

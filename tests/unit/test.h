@@ -88,4 +88,10 @@ int tests_run(void (*before)(void), void (*after)(void));
 /** End the test as skipped. The runner shows `reason`, a string, because cmocka has no place for it. */
 #define SKIP(reason) (print_message("# skipped: %s\n", reason), skip())
 
+/** The reason for a skip that the runner reports only once; see tests/lib/rig/privileges.sh. */
+#define NEEDS_PRIVILEGES "needs privileges"
+
+/** Return whether the test may create namespaces, mounts and loop devices. */
+bool test_is_privileged(void);
+
 #endif

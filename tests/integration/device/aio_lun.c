@@ -59,8 +59,8 @@ static int loop_attach(struct disk *disk, unsigned sector_size)
 void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, off_t bytes)
 {
 	memset(disk, 0, sizeof(*disk));
-	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
-		SKIP("needs root and loop devices");
+	if (!test_is_privileged())
+		SKIP(NEEDS_PRIVILEGES);
 	(void)snprintf(disk->file, sizeof(disk->file), "%.48s/lun", dir);
 	disk->file_fd = open(disk->file, O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	assert_true(disk->file_fd >= 0);

@@ -8,7 +8,7 @@ set -u
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/lib/rig/tap.sh
 . tests/lib/rig/tap.sh
-[ "$(id -u)" = 0 ] || { echo "1..0 # SKIP needs root, to become a user"; exit 0; }
+privileges_needed
 dir=$(mktemp -d) || exit 99
 trap 'kill "$root"; rm -rf "$dir"' EXIT
 user=61184 # a UID that no account uses

@@ -67,7 +67,11 @@ check plugin_reports_critical_without_quorum plugin 2 "QDISK CRITICAL - this nod
 check plugin_reports_warning_at_latency_threshold plugin 1 "the quorum disk is slow" -s "$dir/ill" -w 100
 check plugin_reports_critical_at_latency_threshold plugin 2 "99th percentile latency is 150 ms" -s "$dir/ill" -c 150
 check plugin_only_warns_below_critical_latency plugin 1 "QDISK WARNING" -s "$dir/ill" -c 151
-check full_shared_memory_is_told_in_time full_shared_memory_is_told_in_time
+if is_privileged; then
+	check full_shared_memory_is_told_in_time full_shared_memory_is_told_in_time
+else
+	skip full_shared_memory_is_told_in_time "$NEEDS_PRIVILEGES"
+fi
 check plugin_reports_critical_without_daemon plugin 2 "QDISK CRITICAL - qdiskd is not running on this node" -s "$dir/none"
 check plugin_reports_critical_when_daemon_hangs frozen_daemon
 check plugin_reports_unknown_for_invalid_option plugin 3 "QDISK UNKNOWN - -x" -x

@@ -8,6 +8,8 @@
 
 set -u
 cd "$(dirname "${BASH_SOURCE[0]}")" || exit 1
+# shellcheck source=tests/lib/rig/privileges.sh
+. ../../lib/rig/privileges.sh
 BUILD=$(cd ../../.. && realpath -m "${BUILD:-build}")
 MKQDISK=${MKQDISK:-$BUILD/mkqdisk}
 [ ! -d "$MKQDISK" ] || MKQDISK=$MKQDISK/mkqdisk
@@ -50,6 +52,11 @@ check() {
 	shift
 	"$@" > "$tmp/why" 2>&1 || failed=1
 	result $failed "$name"
+}
+
+# check_privileged NAME COMMAND...: like check, but skip the test without privileges.
+check_privileged() {
+	if is_privileged; then check "$@"; else skip "$1" "$NEEDS_PRIVILEGES"; fi
 }
 
 # Print the reason for a failure and return 1. Usage: CONDITION || because REASON
@@ -163,9 +170,14 @@ wait_for() {
 	return 1
 }
 
+# start: prepare a script that needs privileges, or skip it.
 start() {
-	[ "$(id -u)" = 0 ] || skip_all "not root: loop devices need it"
-	[ -e /dev/loop-control ] || skip_all "no /dev/loop-control"
+	privileges_needed
+	start_anywhere
+}
+
+# start_anywhere: create the directory $tmp, and arrange for the cleanup.
+start_anywhere() {
 	tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-device.XXXXXX")
 	# Use tmpfs if possible, so that the tests do not depend on the speed of the machine's disk.
 	mount -t tmpfs -o mode=755 qdisk-device "$tmp" 2> /dev/null && at_end "umount -l '$tmp'"
@@ -174,9 +186,6 @@ start() {
 	: > "$tmp/why"
 	export QDISK_PARTITIONS=$tmp/partitions
 	partitions_none
-	truncate -s 128K "$tmp/try.img"
-	dev=$(losetup --find --show "$tmp/try.img" 2> /dev/null) || skip_all "no loop device can be had"
-	losetup -d "$dev"
 }
 
 # write_md_superblock DEVICE BYTES: write the superblock (version 0.90) of an unassembled md array

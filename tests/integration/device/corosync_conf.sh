@@ -8,8 +8,7 @@
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/qdisk-conf.XXXXXX") || exit 1
 trap clean_up EXIT
 : > "$tmp/why"
-[ "$(id -u)" = 0 ] || skip_all "needs root"
-unshare --net --mount true 2> /dev/null || skip_all "needs namespaces of its own"
+privileges_needed
 command -v corosync > /dev/null || skip_all "corosync is not installed"
 
 # accepted FILE NODE: run "corosync -t" on the file as that node. In private namespaces, the host

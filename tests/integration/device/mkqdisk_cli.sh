@@ -1,11 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # Checks that the output and exit status of mkqdisk match those of CMAN's mkqdisk byte for byte.
-# Needs root and loop devices.
+# Most tests need root and loop devices.
 # shellcheck disable=SC2015
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
-start
+start_anywhere
 plan 17
 
 version=$("$MKQDISK" -h | head -n 1)
@@ -71,7 +71,7 @@ wrong_letter_beside_work() {
 	run "$MKQDISK" -y -c "$dev" -l foo -z
 	want_rc 1 && cmp -s -n 1048576 "$image" /dev/zero
 }
-check mkqdisk_writes_nothing_if_an_option_is_invalid wrong_letter_beside_work
+check_privileged mkqdisk_writes_nothing_if_an_option_is_invalid wrong_letter_beside_work
 
 missing() {
 	run "$MKQDISK" -l foo && want_rc 1 && want_stdout "${head}Both a device and a label are required
@@ -93,7 +93,7 @@ answer_no() {
 	done
 	cmp -s -n 1048576 "$image" /dev/zero || because "something was written"
 }
-check answer_other_than_y_writes_nothing_and_exits_0 answer_no
+check_privileged answer_other_than_y_writes_nothing_and_exits_0 answer_no
 
 # If a script gives no answer, no label is written, so mkqdisk must not report success.
 answer_none() {
@@ -102,7 +102,7 @@ answer_none() {
 	want_rc 255 && want_stderr_has "no confirmation was received; nothing was written; use -y in scripts" &&
 		cmp -s -n 1048576 "$image" /dev/zero
 }
-check mkqdisk_fails_if_prompt_is_not_answered answer_none
+check_privileged mkqdisk_fails_if_prompt_is_not_answered answer_none
 
 answer_yes() {
 	loop 1M 512
@@ -110,21 +110,21 @@ answer_yes() {
 " "$MKQDISK" -c "$dev" -l foo
 	want_rc 0 && want_stdout "$(asked "$dev" foo)$initializing" && want_stderr_empty
 }
-check answer_y_labels_and_prints_16_nodes answer_yes
+check_privileged answer_y_labels_and_prints_16_nodes answer_yes
 
 option_y() {
 	loop 1M 4096
 	run "$MKQDISK" -y -c "$dev" -l foo
 	want_rc 0 && want_stdout "$(asked "$dev" foo)$initializing" && want_stderr_empty
 }
-check option_y_answers_the_question option_y
+check_privileged option_y_answers_the_question option_y
 
 again() {
 	run "$MKQDISK" -y --overwrite -c "$dev" -l bar
 	want_rc 0 && want_stdout "$(asked "$dev" bar)Warning: Initializing previously initialized partition
 $initializing" && want_stderr_has "$dev holds a quorum disk labeled 'foo', created by $(uname -n)"
 }
-check relabelling_warns_and_names_the_old_label again
+check_privileged relabelling_warns_and_names_the_old_label again
 
 nodev() {
 	answered y "$MKQDISK" -c /dev/nosuch -l foo
@@ -151,7 +151,7 @@ empty_label() {
 	run "$MKQDISK" -y -c "$dev" -l ""
 	want_rc 255 && want_stderr_has "the label is empty; specify a label of 1 to 118 bytes"
 }
-check empty_label_is_refused empty_label
+check_privileged empty_label_is_refused empty_label
 
 list_one() {
 	local created text
@@ -167,7 +167,7 @@ list_one() {
 	run "$MKQDISK" -f rhel6-golden
 	want_rc 0 && cmp "$tmp/listed" "$tmp/stdout" && want_stderr_empty
 }
-check mkqdisk_listing_matches_cman_format list_one
+check_privileged mkqdisk_listing_matches_cman_format list_one
 
 list_none() {
 	run "$MKQDISK" -f nosuch
@@ -177,7 +177,7 @@ list_none() {
 	run "$MKQDISK" -L
 	want_rc 255 && want_stdout "$head" && want_stderr_has "no quorum disk found"
 }
-check mkqdisk_exits_255_if_no_disk_is_found list_none
+check_privileged mkqdisk_exits_255_if_no_disk_is_found list_none
 
 # Node 2 has the status block of a running CMAN qdiskd. Its listing must match byte for byte.
 status_blocks() {
@@ -200,7 +200,7 @@ status_blocks() {
 	run "$MKQDISK" -f rhel6-golden -dddddddddd
 	want_rc 0 && cmp "$tmp/listed" "$tmp/stdout" && cmp "$tmp/blocks" "$tmp/stderr"
 }
-check mkqdisk_prints_status_blocks_on_stderr_at_debug_level_4 status_blocks
+check_privileged mkqdisk_prints_status_blocks_on_stderr_at_debug_level_4 status_blocks
 
 long_label() {
 	local name=
@@ -212,4 +212,4 @@ long_label() {
 	run "$MKQDISK" -f "${name:0:117}"
 	want_rc 255
 }
-check long_label_is_truncated_to_118_bytes long_label
+check_privileged long_label_is_truncated_to_118_bytes long_label

@@ -6,7 +6,6 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-unshare --mount true 2> /dev/null || skip_all "needs a mount namespace"
 plan 9
 
 refused_with() {	# PROBLEM REMEDY: the last run was refused, and the device is still blank

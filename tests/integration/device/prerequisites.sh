@@ -1,12 +1,13 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# Checks that "make demo" and "make check" name the remedy on a system that cannot run them, before
-# they install or build anything. Each system is a private view of this one. Only apt is a stand-in.
+# Checks what the make targets do on a system that lacks privileges or packages. A target that cannot
+# run must name the remedy before it installs or builds anything. Each system is a private view of
+# this one. Only apt is a stand-in.
 # shellcheck disable=SC2016	# the inner shells expand their variables
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 11
+plan 16
 top=$(cd ../../.. && pwd)
 packages=$top/tests/lib/tools/packages.sh
 
@@ -36,25 +37,43 @@ on() {
 nothing_was_done() { [[ ! -s $tmp/apt && ! -e $tmp/build ]] || because "something was installed or built"; }
 make=(make -C "$top" "B=$tmp/build" CC=false)
 
-unprivileged_container() { # MAKE_ARGUMENT...
-	on debian : setpriv --bounding-set -sys_admin --inh-caps -sys_admin "${make[@]}" "$@"
-	want_rc 2 && want_stderr_has "need namespaces" && want_stderr_has --privileged &&
-		want_stderr_has TESTS=unit && nothing_was_done
+in_container() { on debian : setpriv --bounding-set -sys_admin --inh-caps -sys_admin "$@"; }
+without_loop() { on debian 'mount -t tmpfs dev /dev && mknod -m 666 /dev/null c 1 3' "$@"; }
+# The user may be unable to reach the source tree, so the tools are copied.
+as_user() { # TOOL ARGUMENT...
+	on debian "install '$top'/tests/lib/tools/* /usr/bin; rm -f /usr/bin/sudo" \
+		setpriv --reuid 65534 "/usr/bin/${1##*/}" "${@:2}"
 }
-check demo_names_the_remedy_in_an_unprivileged_container unprivileged_container demo
-check cluster_suite_names_the_remedy_in_an_unprivileged_container unprivileged_container check TESTS=cluster
 
-no_loop_devices() {
-	on debian 'mount -t tmpfs dev /dev && mknod -m 666 /dev/null c 1 3' "${make[@]}" check
-	want_rc 2 && want_stderr_has "modprobe loop" && nothing_was_done
+is_refused() { # WHERE REASON MAKE_ARGUMENT...
+	"$1" "${make[@]}" "${@:3}"
+	want_rc 2 && want_stderr_has "$2" && want_stderr_has --privileged &&
+		want_stderr_has "modprobe loop" && nothing_was_done
 }
-check check_names_the_remedy_without_loop_devices no_loop_devices
+check playground_names_the_remedy_in_a_container \
+	is_refused in_container "namespaces cannot" playground
+check cluster_suite_names_the_remedy_in_a_container \
+	is_refused in_container "namespaces cannot" check TESTS=cluster
+check check_all_names_the_remedy_without_loop_devices \
+	is_refused without_loop "loop devices cannot" check-all
 
-# The user may be unable to reach the source tree.
-as_user() { on debian "install '$packages' /usr/bin; rm -f /usr/bin/sudo" setpriv --reuid 65534 /usr/bin/packages.sh "$@"; }
-no_root() { as_user --demo && want_rc 1 && want_stderr_has "Run the command as root" && nothing_was_done; }
-check user_without_sudo_is_told_to_become_root no_root
-deb_without_root() { as_user --deb && want_rc 0; }
+reason_is() { # REASON WHERE...
+	"${@:2}" "$top/tests/lib/tools/root" --if-possible sh -c 'printf %s "$TESTS_UNPRIVILEGED"'
+	want_rc 0 && want_stdout "$1"
+}
+check tests_keep_the_privileges_that_exist reason_is "" on debian :
+check tests_run_in_a_container reason_is "namespaces cannot be created here" in_container
+check tests_run_without_loop_devices reason_is "loop devices cannot be set up here" without_loop
+check tests_run_without_sudo reason_is "this user is not root, and sudo is not installed" as_user
+
+user_has_everything() { as_user packages.sh --demo && want_rc 0 && want_stderr_empty; }
+check user_without_sudo_proceeds_if_nothing_is_missing user_has_everything
+user_lacks_agents() {
+	as_user packages.sh
+	want_rc 1 && want_stderr_has fence-agents && want_stderr_has "as root" && nothing_was_done
+}
+check user_without_sudo_is_told_how_to_get_missing_packages user_lacks_agents
+deb_without_root() { as_user packages.sh --deb && want_rc 0; }
 check package_build_needs_no_root deb_without_root
 
 fedora_lacks_something() {
@@ -71,7 +90,7 @@ installs() { # ID AVAILABLE EXPECTED
 	want_rc 0 && { grep -qx -- ".* -y .* install $3" "$tmp/apt" || because "$(cat "$tmp/apt")"; }
 }
 split="resource-agents-base resource-agents-extra fence-agents-base fence-agents-extra"
-single="resource-agents fence-agents-ipmilan fence-agents-dummy"
+single="resource-agents $(echo fence-agents-{ipmilan,scsi,sbd,dummy,kdump,apc})"
 check ubuntu_gets_its_split_packages installs ubuntu "fence-agents $split" "$split"
 check debian_13_gets_single_agents installs debian "fence-agents $single" "$single"
 check debian_12_gets_all_agents installs debian "fence-agents resource-agents" "resource-agents fence-agents"

@@ -8,7 +8,6 @@ umask 077	# the configuration files contain passwords
 . "$(dirname "$0")/common.inc"
 start
 command -v jq > /dev/null || skip_all "jq is not installed"
-unshare --net --mount true 2> /dev/null || skip_all "needs namespaces of its own"
 
 # metadata NAME:REQUIRED...: print the metadata of a fence agent with these parameters. The fake
 # agents below are overlaid on /usr/sbin when the tool runs.
@@ -561,7 +560,7 @@ check fence_test_reports_failure_with_password_redacted bmc_wrong
 check fence_test_skips_agent_without_status_or_monitor shooter
 check fence_test_reports_agent_that_crashes_before_its_metadata metadata_crash
 check fence_test_uses_monitor_if_agent_has_no_status monitor
-if command -v fence_kdump > /dev/null; then check fence_kdump_answers_but_does_not_suffice kdump; else skip fence_kdump_answers_but_does_not_suffice "fence-agents is not installed"; fi
+check fence_kdump_answers_but_does_not_suffice kdump
 check fence_agent_gets_environment_from_a_private_file environment
 check fence_test_reports_missing_agent agent_away
 check fence_test_reports_node_without_fence_method no_method

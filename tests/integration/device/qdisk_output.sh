@@ -5,7 +5,6 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 command -v jq > /dev/null || skip_all "jq is not installed"
-unshare --net true 2> /dev/null || skip_all "needs a network namespace, which hides corosync"
 start
 plan 1
 

@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests that "qdisk-tool report" removes planted secrets, on a node without daemons. Needs root.
-[[ $EUID != 0 || ${1-} = inside ]] || exec unshare --mount --net "$0" inside
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
-[ $EUID = 0 ] || skip_all "needs root"
+privileges_needed
+[ "${1-}" = inside ] || exec unshare --mount --net "./${0##*/}" inside
 tmp=$(mktemp -d) || exit 1
 trap clean_up EXIT
 mkdir -p "$tmp"/{bin,etc/{corosync,cluster},lib/pacemaker/cib}

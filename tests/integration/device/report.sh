@@ -1,52 +1,19 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests the incident report of "qdisk-tool why". It must explain what happened. The HTML version
-# must load no external resources, escape all untrusted text, and fit both a desktop and a phone
-# screen. Needs root and loop devices; the layout test also needs chromium.
+# must load no external resources, and escape all untrusted text. Needs root and loop devices.
 # shellcheck disable=SC2015
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 11
-tool=$BUILD/qdisk-tool
-now=$(date +%s)
+plan 10
+# shellcheck source=tests/integration/device/report.inc
+. ./report.inc
 
-# The fake journal contains a line that attempts HTML injection.
-mkdir "$tmp/bin"
-printf '#!/bin/sh\necho "2026-12-20T03:12:07 n1 corosync: </pre><script>alert(2)</script>"\n' > "$tmp/bin/journalctl"
-echo 'echo "$*" | grep -qw _UID=0 || echo "2026-12-20T03:12:07 n1 qdiskd: forged by a user"' >> "$tmp/bin/journalctl"
-cat >> "$tmp/bin/journalctl" <<'EOF'
-printf '2026-12-20T03:12:08 n1 %s\n' 'qdiskd[7]: agent fence_apc output: -A Wh1sper' \
-	'qdiskd[7]: heuristic probe Wh1sper: with interval 9000 ms, replacing a master' \
-	'pacemaker-fenced[9]:  warning: fence_apc[8] stderr: [ notice: Quorum lost -A Wh1sper ]' \
-	'pacemaker-controld[6]:  notice: db_start_0@n1 output [ Wh1sper ]' \
-	'pacemaker-controld[6]:  notice: Peer n2 was terminated (reboot) by n1 on behalf of pacemaker-controld.6: OK'
-EOF
-chmod +x "$tmp/bin/journalctl"
-PATH=$tmp/bin:$PATH
-
-number=0
-event() {	# NODE SECONDS-AGO NAME ABOUT TEXT [AGE-MS]
-	number=$((number + 1))
-	"$LUN_TOOL" event "$dev" "$1" $number $(((now - $2) * 1000)) "$3" "$4" "$5" "${6:-0}"
-}
-night() {
-	event 1 300 master 1 "Assuming master role" && event 1 299 quorum-back 1 "this node is quorate" &&
-		event 2 299 quorum-back 2 "this node is quorate" &&
-		event 2 120 disk-hangs 2 "quorum disk does not answer: read, out for 480 ms" &&
-		event 2 113 vote-lost 2 "vote withdrawn: writes to the quorum disk do not complete" &&
-		event 1 100 node-dead 2 "node 2 is dead: no update for 20000 ms" 20000 &&
-		event 1 99 node-evicted 2 "Writing eviction notice for node 2" &&
-		event 1 98 node-fenced 2 "fence node 2 success <script>alert(1)</script> & \"'"
-}
 lines() { sed 's/<[^>]*>//g' "$tmp/report.html"; }
 
 first_lines() {
-	loop 8M 512
-	label "$dev" san-1 && "$LUN_TOOL" legacy "$dev" 1 && "$LUN_TOOL" legacy "$dev" 2 && night || return 1
-	run "$tool" why --html -c "$dev"
-	cp "$tmp/stdout" "$tmp/report.html"
-	want_rc 0 && want_stderr_empty || return 1
+	report_make || return 1
 	lines | grep -qx 'node 2 was fenced' || because "no title: $(lines | head -40)" || return 1
 	lines | grep -q '^Now: unknown, ' || because "no present state" || return 1
 	lines | grep -q '^Cause: The quorum disk was unavailable to node 2 from ..:..:..; no end' || because "no cause" || return 1
@@ -135,29 +102,3 @@ refused() {
 	want_rc 2 && want_stderr_has "--since tomorrow: invalid time; examples: "
 }
 check report_rejects_invalid_device_or_time refused
-
-# Load the report in two frames, one as wide as a phone and one as wide as a desktop screen. Each
-# reports its width, its horizontal overflow and the number of rectangles in its charts.
-fits() {
-	local width
-	mkdir "$tmp/page"
-	sed 's|</body>|<script>const d=document.documentElement;onload=()=>parent.postMessage([innerWidth,d.scrollWidth-d.clientWidth,d.querySelectorAll("svg rect").length].join(" "),"*")</script>&|' \
-		"$tmp/report.html" > "$tmp/page/report.html"
-	cat > "$tmp/page/frames.html" <<- 'END'
-		<!DOCTYPE html><body><p id="sizes"></p>
-		<script>onmessage=e=>{sizes.textContent+="["+e.data+"]"}</script>
-		<iframe src="report.html" width="360" height="800" frameborder="0"></iframe>
-		<iframe src="report.html" width="1200" height="800" frameborder="0"></iframe>
-	END
-	timeout -k 5 120 chromium --headless --no-sandbox --disable-gpu --user-data-dir="$tmp/chromium" \
-		--virtual-time-budget=5000 --dump-dom "file://$tmp/page/frames.html" > "$tmp/dom" 2> "$tmp/chromium.err" ||
-		because "chromium: $(tail -n 3 "$tmp/chromium.err")" || return 1
-	for width in 360 1200; do
-		grep -qE "\[$width 0 [1-9][0-9]*\]" "$tmp/dom" || because "at $width: $(grep sizes "$tmp/dom" | head -2)" || return 1
-	done
-}
-if command -v chromium > /dev/null; then
-	check report_fits_phone_and_desktop_widths fits
-else
-	skip report_fits_phone_and_desktop_widths "chromium is not installed"
-fi

@@ -5,7 +5,6 @@
 # Source this file after calling start.
 #
 # Pacemaker's real tools operate on a CIB file.
-unshare --net --mount --uts true 2> /dev/null || skip_all "needs namespaces of its own"
 
 # The fake systemctl only records its arguments.
 mkdir "$tmp/bin" "$tmp/sbin"

@@ -199,8 +199,8 @@ struct freezer {
 
 static void freezer_make(struct freezer *f)
 {
-	if (geteuid() != 0 || access("/dev/loop-control", R_OK | W_OK) < 0)
-		SKIP("needs root and loop devices");
+	if (!test_is_privileged())
+		SKIP(NEEDS_PRIVILEGES);
 	/* A private namespace hides the mount from other processes and removes it on exit. */
 	assert_int_equal(unshare(CLONE_NEWNS), 0);
 	assert_int_equal(mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);

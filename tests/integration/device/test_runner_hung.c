@@ -67,6 +67,8 @@ TEST(runner_does_not_block_when_loading_the_shell_hangs)
 	struct pollfd p = { .events = POLLIN };
 	int fd;
 
+	if (!test_is_privileged())
+		SKIP(NEEDS_PRIVILEGES);
 	test_after(clean_up);
 	(void)signal(SIGIO, SIG_IGN); /* sent when another process breaks the lease */
 	fd = shell_hangs();

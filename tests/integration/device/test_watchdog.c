@@ -197,8 +197,12 @@ int main(void)
 {
 	int failed;
 
-	if (geteuid() != 0 || access("/dev/fuse", R_OK | W_OK) != 0) {
-		puts("1..0 # SKIP needs root and /dev/fuse");
+	if (!test_is_privileged()) {
+		puts("1..0 # SKIP " NEEDS_PRIVILEGES);
+		return 0;
+	}
+	if (access("/dev/fuse", R_OK | W_OK) != 0) {
+		puts("1..0 # SKIP no /dev/fuse");
 		return 0;
 	}
 	if (!mkdtemp(folder))

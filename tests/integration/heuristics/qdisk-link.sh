@@ -1,56 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests qdisk-link against real veth interfaces, and against a recorded sysfs tree with bonds and
-# InfiniBand ports. Needs root.
+# InfiniBand ports. The former need root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap
 # shellcheck source=tests/integration/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
-need_root
-
-ns=qdlink$$
-cleanup() { for i in $ns $ns-far; do ip netns del $i 2>/dev/null; done; }
-ip netns add $ns || exit 1
-ip -n $ns link add qa type veth peer name qb
-ip -n $ns link add qc type veth peer name qd
-for i in qa qb qc; do ip -n $ns link set $i up; done
-real="ip netns exec $ns $clean"
-
-# The kernel updates the state of an interface some time after its carrier.
-state_becomes() {
-	timeout 60 ip netns exec $ns sh -c "until grep -Eqx '$2' /sys/class/net/$1/operstate; do sleep 0.1; done"
-}
-for i in qa qb; do state_becomes $i up; done
-
-# qa and qb have carrier; qc is up without carrier, qd is down.
-check veth_with_carrier_is_up 0 '' $real qdisk-link qa
-check veth_peer_down_is_down 1 '*0 of 1 links up, 1 needed; qc: no carrier' $real qdisk-link qc
-check interface_administratively_down_is_down 1 '*; qd: no carrier' $real qdisk-link qd
-check interface_missing_is_down 1 '*; nosuch0: no such interface' $real qdisk-link nosuch0
-check any_of_two_with_one_up_is_up 0 '' $real qdisk-link qc qa
-check any_of_two_with_none_up_is_down 1 '*0 of 2 links up*; qc: *; qd: *' $real qdisk-link qc qd
-check all_of_two_with_both_up_is_up 0 '' $real qdisk-link -a qa qb
-check all_of_two_with_one_up_is_down 1 '*1 of 2 links up, 2 needed; qc: no carrier' $real qdisk-link -a qa qc
-check two_of_three_up_with_n_2_is_up 0 '' $real qdisk-link -n 2 qa qc qb
-check one_of_three_up_with_n_2_is_down 1 '*1 of 3 links up, 2 needed*' $real qdisk-link -n2 qa qc qd
-ip -n $ns link set qb down
-check veth_that_loses_carrier_goes_down 1 '*; qa: no carrier' $real qdisk-link qa
-ip -n $ns link set qb up
-state_becomes qa up
-check slave_count_on_plain_interface_is_down 1 '*; qa: not a bond, *' $real qdisk-link -s 1 qa
-timeout 10 $real qdisk-link qa </dev/null >/dev/null 2>&1
-verdict stdio_on_null_is_up $? "status not 0"
-
-# The uplink of this bridge leads to another namespace. The local pair qa and qb is a guest's link.
-ip netns add $ns-far || exit 1
-ip -n $ns link add br0 up type bridge
-ip -n $ns link add uplink up master br0 type veth peer name switch netns $ns-far
-ip -n $ns link set qa master br0
-ip -n $ns-far link set switch up
-for i in qa uplink br0; do state_becomes $i 'up|unknown'; done
-check bridge_with_a_working_uplink_is_up 0 '' $real qdisk-link br0
-ip -n $ns-far link set switch down
-state_becomes uplink '.*down'
-check guest_does_not_hide_the_dead_uplink_of_a_bridge 1 '*; br0: its uplink is down' $real qdisk-link br0
 
 recorded="$clean qdisk-link -S $dir/sysfs"
 net=$dir/sysfs/class/net
@@ -97,4 +51,50 @@ check link_with_two_slashes_is_refused 2 "*: 'a/b/c' is not an interface *" $cle
 check link_empty_is_refused 2 "*: '' is not an interface *" $clean qdisk-link ''
 check link_name_with_parent_directory_is_rejected 2 "*: '../x' is not an interface *" $clean qdisk-link ../x
 check_help qdisk-link
+
+rest_needs_privileges real_interfaces
+ns=qdlink$$
+cleanup() { for i in $ns $ns-far; do ip netns del $i 2>/dev/null; done; }
+ip netns add $ns || exit 1
+ip -n $ns link add qa type veth peer name qb
+ip -n $ns link add qc type veth peer name qd
+for i in qa qb qc; do ip -n $ns link set $i up; done
+real="ip netns exec $ns $clean"
+
+# The kernel updates the state of an interface some time after its carrier.
+state_becomes() {
+	timeout 60 ip netns exec $ns sh -c "until grep -Eqx '$2' /sys/class/net/$1/operstate; do sleep 0.1; done"
+}
+for i in qa qb; do state_becomes $i up; done
+
+# qa and qb have carrier; qc is up without carrier, qd is down.
+check veth_with_carrier_is_up 0 '' $real qdisk-link qa
+check veth_peer_down_is_down 1 '*0 of 1 links up, 1 needed; qc: no carrier' $real qdisk-link qc
+check interface_administratively_down_is_down 1 '*; qd: no carrier' $real qdisk-link qd
+check interface_missing_is_down 1 '*; nosuch0: no such interface' $real qdisk-link nosuch0
+check any_of_two_with_one_up_is_up 0 '' $real qdisk-link qc qa
+check any_of_two_with_none_up_is_down 1 '*0 of 2 links up*; qc: *; qd: *' $real qdisk-link qc qd
+check all_of_two_with_both_up_is_up 0 '' $real qdisk-link -a qa qb
+check all_of_two_with_one_up_is_down 1 '*1 of 2 links up, 2 needed; qc: no carrier' $real qdisk-link -a qa qc
+check two_of_three_up_with_n_2_is_up 0 '' $real qdisk-link -n 2 qa qc qb
+check one_of_three_up_with_n_2_is_down 1 '*1 of 3 links up, 2 needed*' $real qdisk-link -n2 qa qc qd
+ip -n $ns link set qb down
+check veth_that_loses_carrier_goes_down 1 '*; qa: no carrier' $real qdisk-link qa
+ip -n $ns link set qb up
+state_becomes qa up
+check slave_count_on_plain_interface_is_down 1 '*; qa: not a bond, *' $real qdisk-link -s 1 qa
+timeout 10 $real qdisk-link qa </dev/null >/dev/null 2>&1
+verdict stdio_on_null_is_up $? "status not 0"
+
+# The uplink of this bridge leads to another namespace. The local pair qa and qb is a guest's link.
+ip netns add $ns-far || exit 1
+ip -n $ns link add br0 up type bridge
+ip -n $ns link add uplink up master br0 type veth peer name switch netns $ns-far
+ip -n $ns link set qa master br0
+ip -n $ns-far link set switch up
+for i in qa uplink br0; do state_becomes $i 'up|unknown'; done
+check bridge_with_a_working_uplink_is_up 0 '' $real qdisk-link br0
+ip -n $ns-far link set switch down
+state_becomes uplink '.*down'
+check guest_does_not_hide_the_dead_uplink_of_a_bridge 1 '*; br0: its uplink is down' $real qdisk-link br0
 finish

@@ -1,11 +1,27 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
-# Tests qdisk-ping over a real veth pair between two network namespaces. Needs root.
+# Tests qdisk-ping over a real veth pair between two network namespaces, which needs root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap
 # shellcheck source=tests/integration/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
-need_root
 
+check no_target_is_refused 2 '*: no target given; at least one *' $clean qdisk-ping
+check option_unknown_is_refused 2 "*: unknown option '-z'; the options are -4 *" $clean qdisk-ping -z ::1
+check option_without_value_is_refused 2 '*: option -w needs a value*' $clean qdisk-ping -w
+check number_zero_is_refused 2 "*: option -n: '0' is not a number from 1 to 999*" $clean qdisk-ping -n 0 ::1
+check count_not_a_number_is_refused 2 "*: option -c: '1x' is not a number from 1 to 999*" $clean qdisk-ping -c 1x ::1
+check number_above_targets_is_refused 2 '*: option -n: 2 of 1 targets required; specify at most 1;*' \
+	$clean qdisk-ping -n 2 ::1
+for seconds in '' 0 0.0 0.05 .5 1. 1.2.3 1e9 -1 61 60.5 100 x; do
+	check "deadline_'${seconds}'_is_refused" 2 "*: option -w: '$seconds' is not a duration from 0.1 to 60 seconds*" \
+		$clean qdisk-ping -w "$seconds" ::1
+done
+check source_empty_is_refused 2 "*: option -I: '' is not an address or interface*" $clean qdisk-ping -I '' ::1
+check target_empty_is_refused 2 "*: '' is not a host name or address*" $clean qdisk-ping ::1 ''
+check target_with_blank_is_refused 2 "*: '::1 ::2' is not a host name or address*" $clean qdisk-ping '::1 ::2'
+check_help qdisk-ping
+
+rest_needs_privileges real_network
 ns=qdping$$ peer=qdpeer$$
 cleanup() {
 	ip netns del $ns 2>/dev/null
@@ -117,20 +133,4 @@ verdict resolver_that_hangs_leaves_no_ping $? "still in the namespace: $(ip netn
 check hung_resolver_with_another_reachable_target_is_up 0 '' $named qdisk-ping -w 4 $name 192.0.2.2
 ip -n $ns link set qa down
 check interface_down_is_down 1 '*; no reply from: 192.0.2.2; *' $real qdisk-ping -w 10 192.0.2.2
-
-check no_target_is_refused 2 '*: no target given; at least one *' $clean qdisk-ping
-check option_unknown_is_refused 2 "*: unknown option '-z'; the options are -4 *" $clean qdisk-ping -z ::1
-check option_without_value_is_refused 2 '*: option -w needs a value*' $clean qdisk-ping -w
-check number_zero_is_refused 2 "*: option -n: '0' is not a number from 1 to 999*" $clean qdisk-ping -n 0 ::1
-check count_not_a_number_is_refused 2 "*: option -c: '1x' is not a number from 1 to 999*" $clean qdisk-ping -c 1x ::1
-check number_above_targets_is_refused 2 '*: option -n: 2 of 1 targets required; specify at most 1;*' \
-	$clean qdisk-ping -n 2 ::1
-for seconds in '' 0 0.0 0.05 .5 1. 1.2.3 1e9 -1 61 60.5 100 x; do
-	check "deadline_'${seconds}'_is_refused" 2 "*: option -w: '$seconds' is not a duration from 0.1 to 60 seconds*" \
-		$clean qdisk-ping -w "$seconds" ::1
-done
-check source_empty_is_refused 2 "*: option -I: '' is not an address or interface*" $clean qdisk-ping -I '' ::1
-check target_empty_is_refused 2 "*: '' is not a host name or address*" $clean qdisk-ping ::1 ''
-check target_with_blank_is_refused 2 "*: '::1 ::2' is not a host name or address*" $clean qdisk-ping '::1 ::2'
-check_help qdisk-ping
 finish

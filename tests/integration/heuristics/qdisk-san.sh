@@ -1,15 +1,61 @@
 #!/bin/sh
 # SPDX-License-Identifier: BSD-3-Clause
 # Tests qdisk-san against loop devices, and against a recorded sysfs tree with multipath devices.
-# The kernel's I/O throttle makes one of the loop devices really hang. Needs root.
+# The kernel's I/O throttle makes one of the loop devices really hang. Loop devices need root.
 # shellcheck disable=SC2086,SC2317	# commands are kept as lists of words; cleanup is called by a trap
 # shellcheck source=tests/integration/heuristics/tap.inc
 . "$(dirname "$0")/tap.inc"
-need_root
 # Use a private /run, because qdisk-san creates its lock files there.
 # shellcheck disable=SC2016	# for the new shell
-[ -n "${SAN_RUN:-}" ] || SAN_RUN=1 exec unshare -m sh -c 'mount -t tmpfs run /run && exec "$0"' "$0"
+if is_privileged && [ -z "${SAN_RUN:-}" ]; then
+	rmdir "$dir"
+	SAN_RUN=1 exec unshare -m sh -c 'mount -t tmpfs run /run && exec "$0"' "$0"
+fi
 
+recorded="$clean qdisk-san -S $dir/sysfs"
+block=$dir/sysfs/class/block
+sysfs_from multipath.tree
+check map_with_two_paths_is_up 0 '' $recorded -p 2 /dev/dm-0
+check map_with_two_of_three_required_paths_is_down 1 '*: /dev/dm-0: 2 of 3 required paths are running' $recorded -p 3 /dev/dm-0
+check map_by_name_is_found 0 '' $recorded -p 2 /dev/mapper/qdisk
+check map_by_bare_name_is_found 0 '' $recorded -p 2 qdisk
+check map_by_partition_is_found 0 '' $recorded -p 2 /dev/mapper/qdisk-part1
+check map_by_logical_volume_is_found 0 '' $recorded -p 2 /dev/mapper/vg0-lv0
+check map_by_path_is_found 0 '' $recorded -p 2 /dev/sda
+check map_by_partition_of_path_is_found 0 '' $recorded -p 2 /dev/sda1
+check map_of_nvme_is_up 0 '' $recorded -p 1 nqdisk
+check map_missing_is_down 1 '*: /dev/mapper/nosuch: no such block device' $recorded -p 1 /dev/mapper/nosuch
+check local_disk_is_one_path 0 '' $recorded -p 1 /dev/sdc
+check volume_on_local_disk_is_one_path 1 '*: vg1-root: 1 of 2 required paths *' $recorded -p 2 vg1-root
+
+echo offline >$block/sdb/device/state
+check map_with_path_offline_is_one_path 1 '*: qdisk: 1 of 2 required paths are running; sdb: offline' $recorded -p 2 qdisk
+check map_with_one_path_left_is_up 0 '' $recorded -p 1 qdisk
+echo blocked >$block/sda/device/state
+check map_with_no_path_left_is_down 1 '*: qdisk: 0 of 1 required paths are running; sda: blocked; sdb: offline' $recorded -p 1 qdisk
+echo transport-offline >$block/sdc/device/state
+check local_disk_offline_is_down 1 '*: /dev/sdc: 0 of 1 required paths are running; transport-offline' $recorded -p 1 /dev/sdc
+sysfs_from multipath.tree
+rm -r "$(readlink -f "$block/sda")"
+check map_with_path_removed_is_one_path 1 '*: qdisk: 1 of 2 required paths are running; sda: gone' $recorded -p 2 qdisk
+rm "$block"/dm-0/slaves/*
+check map_without_paths_is_down 1 '*: qdisk: 0 of 1 required paths are running*' $recorded -p 1 qdisk
+
+check missing_device_and_label_is_rejected 2 '*: 0 devices given; exactly one DEVICE or -l LABEL is needed*' $clean qdisk-san
+check two_devices_are_refused 2 '*: 2 devices given; exactly one *' $clean qdisk-san /dev/a /dev/b
+check device_together_with_label_is_rejected 2 "*: '/dev/a' cannot be combined with -l x; *" $clean qdisk-san -l x /dev/a
+check device_empty_is_refused 2 "*: the device name is empty; *" $clean qdisk-san ''
+check label_empty_is_refused 2 "*: option -l: the label is empty*" $clean qdisk-san -l ''
+check option_unknown_is_refused 2 "*: unknown option '-z'; the options are -h *" $clean qdisk-san -z /dev/a
+check option_long_unknown_is_refused 2 "*: unknown option '--'; the options are *" $clean qdisk-san --path /dev/a
+check option_without_value_is_refused 2 '*: option -p needs a value*' $clean qdisk-san -p
+check paths_zero_is_refused 2 "*: option -p: '0' is not a number from 1 to 999*" $clean qdisk-san -p 0 /dev/a
+check deadline_not_a_number_is_refused 2 "*: option -w: 'x' is not a duration from 0.1 to 60 seconds*" $clean qdisk-san -w x /dev/a
+check deadline_too_long_is_refused 2 "*: option -w: '61' is not a duration*" $clean qdisk-san -w 61 /dev/a
+check sysfs_missing_is_refused 2 "*: option -S: '/nosuch' is not a sysfs tree*" $clean qdisk-san -S /nosuch /dev/a
+check_help qdisk-san
+
+rest_needs_privileges real_devices
 group=''
 loops=''
 cleanup() {
@@ -168,53 +214,10 @@ fi
 
 exec 8<&-
 
-recorded="$clean qdisk-san -S $dir/sysfs"
-block=$dir/sysfs/class/block
-sysfs_from multipath.tree
-check map_with_two_paths_is_up 0 '' $recorded -p 2 /dev/dm-0
-check map_with_two_of_three_required_paths_is_down 1 '*: /dev/dm-0: 2 of 3 required paths are running' $recorded -p 3 /dev/dm-0
-check map_by_name_is_found 0 '' $recorded -p 2 /dev/mapper/qdisk
-check map_by_bare_name_is_found 0 '' $recorded -p 2 qdisk
-check map_by_partition_is_found 0 '' $recorded -p 2 /dev/mapper/qdisk-part1
-check map_by_logical_volume_is_found 0 '' $recorded -p 2 /dev/mapper/vg0-lv0
-check map_by_path_is_found 0 '' $recorded -p 2 /dev/sda
-check map_by_partition_of_path_is_found 0 '' $recorded -p 2 /dev/sda1
-check map_of_nvme_is_up 0 '' $recorded -p 1 nqdisk
-check map_missing_is_down 1 '*: /dev/mapper/nosuch: no such block device' $recorded -p 1 /dev/mapper/nosuch
-check local_disk_is_one_path 0 '' $recorded -p 1 /dev/sdc
-check volume_on_local_disk_is_one_path 1 '*: vg1-root: 1 of 2 required paths *' $recorded -p 2 vg1-root
-
-echo offline >$block/sdb/device/state
-check map_with_path_offline_is_one_path 1 '*: qdisk: 1 of 2 required paths are running; sdb: offline' $recorded -p 2 qdisk
-check map_with_one_path_left_is_up 0 '' $recorded -p 1 qdisk
-echo blocked >$block/sda/device/state
-check map_with_no_path_left_is_down 1 '*: qdisk: 0 of 1 required paths are running; sda: blocked; sdb: offline' $recorded -p 1 qdisk
-echo transport-offline >$block/sdc/device/state
-check local_disk_offline_is_down 1 '*: /dev/sdc: 0 of 1 required paths are running; transport-offline' $recorded -p 1 /dev/sdc
-sysfs_from multipath.tree
-rm -r "$(readlink -f "$block/sda")"
-check map_with_path_removed_is_one_path 1 '*: qdisk: 1 of 2 required paths are running; sda: gone' $recorded -p 2 qdisk
-rm "$block"/dm-0/slaves/*
-check map_without_paths_is_down 1 '*: qdisk: 0 of 1 required paths are running*' $recorded -p 1 qdisk
-
 # A device node that has no driver, but appears in the recorded tree.
 sysfs_from multipath.tree
 mkdir "$block/dead"
 mknod "$dir/dead" b 259 99999
 check device_that_cannot_be_opened_is_down 1 "*: down: dd: *$dir/dead*" $recorded "$dir/dead"
 check paths_enough_but_read_fails_is_down 1 "*: down: dd: *$dir/dead*" $recorded -p 1 -r "$dir/dead"
-
-check missing_device_and_label_is_rejected 2 '*: 0 devices given; exactly one DEVICE or -l LABEL is needed*' $clean qdisk-san
-check two_devices_are_refused 2 '*: 2 devices given; exactly one *' $clean qdisk-san /dev/a /dev/b
-check device_together_with_label_is_rejected 2 "*: '/dev/a' cannot be combined with -l x; *" $clean qdisk-san -l x /dev/a
-check device_empty_is_refused 2 "*: the device name is empty; *" $clean qdisk-san ''
-check label_empty_is_refused 2 "*: option -l: the label is empty*" $clean qdisk-san -l ''
-check option_unknown_is_refused 2 "*: unknown option '-z'; the options are -h *" $clean qdisk-san -z /dev/a
-check option_long_unknown_is_refused 2 "*: unknown option '--'; the options are *" $clean qdisk-san --path /dev/a
-check option_without_value_is_refused 2 '*: option -p needs a value*' $clean qdisk-san -p
-check paths_zero_is_refused 2 "*: option -p: '0' is not a number from 1 to 999*" $clean qdisk-san -p 0 /dev/a
-check deadline_not_a_number_is_refused 2 "*: option -w: 'x' is not a duration from 0.1 to 60 seconds*" $clean qdisk-san -w x /dev/a
-check deadline_too_long_is_refused 2 "*: option -w: '61' is not a duration*" $clean qdisk-san -w 61 /dev/a
-check sysfs_missing_is_refused 2 "*: option -S: '/nosuch' is not a sysfs tree*" $clean qdisk-san -S /nosuch /dev/a
-check_help qdisk-san
 finish

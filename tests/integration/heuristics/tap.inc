@@ -6,6 +6,8 @@ export LC_ALL=C
 
 here=$(cd "$(dirname "$0")" && pwd)
 top=${here%/tests/integration/heuristics}
+# shellcheck source=tests/lib/rig/privileges.sh
+. "$top/tests/lib/rig/privileges.sh"
 dir=$(mktemp -d)
 clean="env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
 test_count=0 failed=0
@@ -34,10 +36,11 @@ verdict() { # NAME STATUS REASON: pass if STATUS, the exit status of an earlier 
 	if [ "$2" = 0 ]; then ok "$1"; else not_ok "$1" "$3"; fi
 }
 
-need_root() {
-	[ "$(id -u)" != 0 ] || return 0
-	echo "1..0 # SKIP needs root for namespaces and loop devices"
-	exit 0
+# rest_needs_privileges NAME: without privileges, skip the remaining tests under this name.
+rest_needs_privileges() {
+	! is_privileged || return 0
+	skip "$1" "$NEEDS_PRIVILEGES"
+	finish
 }
 
 finish() {

@@ -26,7 +26,7 @@ results_dispose() {
 # Skip the script if it cannot run here, and otherwise create the directory $results.
 runs_prepare() {
 	local tool
-	[ "$(id -u)" = 0 ] || { echo "1..0 # SKIP the rig needs root"; exit 0; }
+	privileges_needed
 	for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox nft; do
 		command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
 	done

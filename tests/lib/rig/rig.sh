@@ -108,7 +108,7 @@ rig_enter() {
 		rig_inside
 		return
 	fi
-	[ "$(id -u)" = 0 ] || rig_skip "the rig needs root"
+	privileges_needed
 	for tool in corosync corosync-quorumtool socat tini setpriv unshare nsenter losetup ip; do
 		command -v $tool > /dev/null || rig_skip "$tool is not installed"
 	done

@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # tap.sh: TAP output for shell tests. Source it, call ok/not_ok/check, end with tap_done.
 
+# shellcheck source=tests/lib/rig/privileges.sh
+. "$(dirname "${BASH_SOURCE[0]}")/privileges.sh"
+
 tap_count=0 tap_failed=0
 
 # ok NAME...: print a passed test.

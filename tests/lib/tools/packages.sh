@@ -2,14 +2,15 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Check that this system can run a make target, and install the packages that it lacks.
 #
-# For a target that runs test clusters, the script first checks for root, namespaces and loop devices.
+# For a target that needs test clusters, the script first checks for root, namespaces and loop devices.
 # On Debian and its derivatives, it then installs the missing packages and prints their names and size.
 # Except with --build, their services are neither started nor enabled. On other systems, it only names
 # the missing programs and libraries, and fails if there are any.
 #
-#	tests/lib/tools/packages.sh [--demo | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html | --rig | --sbuild]
+#	tests/lib/tools/packages.sh [--demo | --unit | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html | --rig | --sbuild]
 #
 #	--demo      for `make demo`: a compiler, libraries and corosync
+#	--unit      for `make check TESTS=...`: what is needed to build the tests
 #	(none)      for `make check`
 #	--all       for `make check` and `make check-all`
 #	--lint      for `make check` and `make lint`
@@ -24,7 +25,7 @@
 #		    stays enabled at boot, as its package sets it up.
 #
 # The script uses sudo if necessary. If nothing is missing, it needs no network, and it needs root only
-# for a target that runs test clusters.
+# for a target that needs test clusters.
 set -eu
 PATH=$PATH:/usr/sbin:/sbin
 as_root=$(dirname "$0")/root
@@ -37,8 +38,13 @@ libcpg-dev libquorum-dev libjson-c-dev pacemaker-dev corosync"
 demo="$build iproute2 procps util-linux mount tini socat jq libfuse3-dev iputils-ping"
 # Ubuntu splits the agents into -base and -extra. The package fence-agents comes last, because since
 # Debian 13 it pulls in every agent, the SDKs of all clouds, and multipathd, which it enables.
+fence_agents() { # UBUNTU_GROUP AGENT...
+	group=$1
+	shift
+	for agent; do echo "fence-agents-$agent|fence-agents-$group|fence-agents"; done
+}
 agents="resource-agents|resource-agents-base resource-agents|resource-agents-extra
-fence-agents-ipmilan|fence-agents-base|fence-agents fence-agents-dummy|fence-agents-extra|fence-agents"
+$(fence_agents base ipmilan scsi sbd) $(fence_agents extra dummy kdump apc)"
 test="$demo $agents libcmocka-dev libxml2-utils psmisc kmod strace valgrind
 e2fsprogs bsdextrautils mandoc patch pacemaker pacemaker-cli-utils
 ipmitool openipmi sbd busybox nftables logrotate"
@@ -52,14 +58,16 @@ case ${1:-} in
 --build) want=$build ;;
 --deb) want="$build build-essential debhelper libcmocka-dev $git" ;;
 --machines) want="$git mmdebstrap iproute2 util-linux mount bindfs" ;;
+--unit) want="$build libcmocka-dev libfuse3-dev" ;;
 --html) want=mandoc ;;
 --rig) want= ;;
 --demo) want=$demo ;;
 --bench) want="$test corosync-qdevice corosync-qnetd" ;;
---lint) want="$test $clang clang-format clang-tidy cppcheck shellcheck prometheus" ;;
+--lint) want="$test $clang clang-format clang-tidy cppcheck shellcheck" ;;
 --sbuild) want="$git dpkg-dev binutils mmdebstrap arch-test sbuild uidmap" ;;
 --coverage) want="$test $clang llvm acl" ;;
---all) want="$test $clang qemu-system-x86 cpio git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user" ;;
+--all) want="$test $clang qemu-system-x86 cpio git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
+	prometheus chromium|chromium-browser" ;;
 *) want=$test ;;
 esac
 
@@ -70,51 +78,15 @@ fail() {
 
 # ---- Root, namespaces and loop devices ----
 
-# rig_fail PROBLEM REMEDY...
-rig_fail() {
-	problem=$1
-	shift
-	fail "The test clusters need $problem." "$@" "The unit tests do not need this: make check TESTS=unit"
-}
-
-namespaces_check() {
-	error=$(unshare --pid --mount --net --uts --ipc --fork --mount-proc "$(dirname "$0")/../rig/no-sysrq.sh" true 2>&1) ||
-		rig_fail "namespaces, which cannot be created here ($error)" \
-			"Use a virtual machine, or start the container with --privileged."
-}
-
-loop_check() {
-	image=$(mktemp)
-	truncate -s 1M "$image"
-	# Another process may take the same free device.
-	for _ in 1 2 3; do
-		if answer=$(losetup --find --show "$image" 2>&1); then
-			rm "$image"
-			losetup -d "$(echo "$answer" | tail -n 1)"
-			return
-		fi
-	done
-	rm "$image"
-	rig_fail "loop devices, which cannot be set up here ($answer)" \
-		"Run 'modprobe loop' as root. For a container, do that on its host, and start the container" \
-		"with --privileged -v /dev:/dev. Otherwise use a virtual machine."
-}
-
-rig_check() {
-	if [ "$(id -u)" != 0 ]; then
-		command -v sudo > /dev/null || rig_fail "root, and sudo is not installed" "Run the command as root."
-		"$as_root" true || rig_fail "root, which sudo has not granted" "Run the command as root."
-		"$as_root" "$0" --rig
-		return
-	fi
-	# If one of these programs is missing, it is among the packages that are handled next.
-	! command -v unshare > /dev/null || ! command -v mount > /dev/null || namespaces_check
-	! command -v losetup > /dev/null || loop_check
-}
-
+# The demo and `make check` do what they can without these.
 case ${1:-} in
---build | --deb | --html | --lint) ;;
-*) rig_check ;;
+'' | --unit | --demo | --build | --deb | --html | --lint) ;;
+*)
+	reason=$("$(dirname "$0")/privileged") ||
+		fail "The test clusters need root, namespaces and loop devices, but $reason." \
+			"Run 'modprobe loop' and then this command as root. Start a container with" \
+			"--privileged -v /dev:/dev. 'make demo' and 'make check' need no privileges."
+	;;
 esac
 
 # ---- Other distributions ----
@@ -144,8 +116,8 @@ contents() {
 	pacemaker) echo pacemakerd ;;
 	pacemaker-cli-utils) echo crm_mon ;;
 	resource-agents*) echo /usr/lib/ocf/resource.d/heartbeat/IPaddr2 ;;
-	fence-agents-ipmilan*) echo fence_ipmilan ;;
-	fence-agents-dummy*) echo fence_dummy ;;
+	fence-agents-*) echo "${1%%|*}" | sed 's/-agents-/_/' ;;
+	chromium*) echo chromium ;;
 	openipmi) echo ipmi_sim ;;
 	nftables) echo nft ;;
 	qemu-system-x86) echo qemu-system-x86_64 ;;
@@ -188,11 +160,13 @@ alternatives() { echo "$1" | tr '|' ' '; }
 choose() {
 	case $1 in *\|*)
 		for name in $(alternatives "$1"); do
-			if apt-cache policy "$name" | grep -q 'Candidate: [0-9]'; then echo "$name" && return; fi
+			if LC_ALL=C apt-cache policy "$name" | grep -q 'Candidate: [0-9]'; then echo "$name" && return; fi
 		done ;;
 	esac
 	echo "${1%%|*}"
 }
+
+choose_all() { for p in $missing; do choose "$p"; done | uniq | xargs; }
 
 missing=
 for p in $want; do
@@ -202,7 +176,13 @@ for p in $want; do
 done
 [ -n "$missing" ] || exit 0
 
-[ "$(id -u)" = 0 ] || exec "$as_root" "$0" "$@"
+if [ "$(id -u)" != 0 ]; then
+	"$as_root" true 2> /dev/null ||
+		fail "These packages are missing: $(choose_all)" \
+			"Only root can install them. Run this command as root, and try again:" \
+			"    $(realpath "$0") $*"
+	exec "$as_root" "$0" "$@"
+fi
 
 # Print the enabled units, one per line; nothing on a system without systemd.
 enabled() {
@@ -220,7 +200,7 @@ chmod 755 "$policy"
 
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 apt-get -qq update
-missing=$(for p in $missing; do choose "$p"; done | uniq | xargs)
+missing=$(choose_all)
 echo "missing: $missing"
 enabled > "$dir/before"
 # shellcheck disable=SC2086	# a list of words

@@ -40,7 +40,7 @@ TEST(status_root_is_answered_however_many_others_wait, setup)
 	int root = client_connect(), other[2 * STATUS_CLIENTS_MAX];
 
 	if (geteuid() != 0)
-		SKIP("needs root");
+		SKIP(NEEDS_PRIVILEGES);
 	serve();
 	assert_int_equal(chmod(work_dir, 0755), 0);
 	for (uint32_t i = 0; i < 2 * STATUS_CLIENTS_MAX; i++)
@@ -57,7 +57,7 @@ TEST(status_flood_by_one_user_does_not_displace_another, setup)
 	int patient, flood[2 * STATUS_CLIENTS_MAX];
 
 	if (geteuid() != 0)
-		SKIP("needs root");
+		SKIP(NEEDS_PRIVILEGES);
 	assert_int_equal(chmod(work_dir, 0755), 0);
 	patient = client_connect_as(65533);
 	for (uint32_t i = 0; i < 2 * STATUS_CLIENTS_MAX; i++)

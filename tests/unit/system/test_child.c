@@ -91,7 +91,7 @@ TEST(thread_inherits_the_realtime_priority_despite_reset_on_fork)
 	for (unsigned i = 0; i < 2; i++) {
 		if (sched_setscheduler(0, policy[i] | SCHED_RESET_ON_FORK,
 				       &(struct sched_param){ .sched_priority = 7 }) != 0)
-			SKIP("real-time priority is not permitted");
+			SKIP(NEEDS_PRIVILEGES);
 		thread_runs();
 		is(seen.policy, policy[i]);
 		is(seen.param.sched_priority, 7);

@@ -152,7 +152,7 @@ TEST(runner_scheduling_is_normal_without_reset_on_fork, setup)
 	struct sched_param rr = { .sched_priority = 1 }, other = { .sched_priority = 0 };
 
 	if (sched_setscheduler(0, SCHED_RR, &rr) < 0)
-		SKIP("real-time priority is not permitted");
+		SKIP(NEEDS_PRIVILEGES);
 	shell_run("cut -d' ' -f18,19,41 /proc/self/stat", NULL, 5000);
 	assert_int_equal(sched_setscheduler(0, SCHED_OTHER, &other), 0);
 	assert_string_equal(seen.output, "20 0 0\n"); /* priority, nice, policy */

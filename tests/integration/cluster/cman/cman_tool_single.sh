@@ -73,10 +73,10 @@ fi
 # ---- on the host: enter the namespaces, and clean up afterward ----
 
 if [ "${1:-}" != inside ]; then
-	[ "$(id -u)" = 0 ] || skip "needs root"
+	# shellcheck source=tests/lib/rig/privileges.sh
+	. "$(dirname "$0")/../../../lib/rig/privileges.sh"
+	privileges_needed
 	command -v corosync >/dev/null || skip "needs corosync"
-	unshare --net --mount --uts --ipc --pid --fork true 2>/dev/null ||
-		skip "needs name spaces"
 	work=$(mktemp -d "${TMPDIR:-/tmp}/cman_tool_single.XXXXXX") || exit 1
 	chmod 755 "$work" # some tests run as an unprivileged user
 	trap 'rm -rf "$work"' EXIT

@@ -4,7 +4,7 @@
 # playground.sh: play with "make playground" through its standard input, and then kill its shell.
 # shellcheck source=tests/lib/rig/rig.sh
 . "$(dirname "$0")/../../../lib/rig/rig.sh"
-[ "$(id -u)" = 0 ] || rig_skip "the rig needs root"
+privileges_needed
 [ -c /dev/fuse ] || rig_skip "no /dev/fuse"
 output=$(mktemp) || exit 99
 trap 'rm -f "$output"' EXIT
