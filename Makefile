@@ -430,7 +430,6 @@ help:
 	@echo '                  faults, and WORK= planned work'
 	@echo '  soak-vm         self-fencing, iSCSI, NFS, NVMe, storage fencing and GFS2 on virtual machines; under an hour'
 	@echo '  soak            run all long tests; many hours. SOAK= selects: model sample sim memory cman random'
-	@echo '                  tasks days everyday pairs planned rounds reproducible sbuild machines'
-	@echo '                  debian12'
+	@echo '                  tasks days everyday pairs planned rounds reproducible sbuild debian12'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

@@ -81,7 +81,8 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 
 # ---- Test groups and the targets that run them ----
 
-check_unit := $(unit_programs) tests/unit/engine/undefined.sh tests/lib/tools/run_test.sh
+# undefined.sh uses valgrind, which cannot run a program that has sanitizers.
+check_unit := $(unit_programs) $(if $(SANITIZE),,tests/unit/engine/undefined.sh) tests/lib/tools/run_test.sh
 check_text := $(patsubst %,tests/lint/%.sh,layers libc docs page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh
@@ -103,22 +104,12 @@ check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh te
 check_cluster := $(sort $(wildcard tests/lib/rig/*_test.sh)) \
 	tests/integration/service/service.sh tests/integration/service/cable.sh \
 	$(filter-out $(check_cman),$(sort $(wildcard tests/integration/cluster/*/*.sh)))
-# The longest cluster scripts, except those that guard healthy machines. check-all runs one of these groups.
-rotation_0 := configuration/add_remove_disk configuration/edited_files diagnosis/operator_messages
-rotation_1 := configuration/task_sequences diagnosis/why fencing/fence_coordination disk/other_disks
-rotation_2 := disk/outage configuration/coordinated_restart manual/troubleshooting configuration/no_cluster_conf
-rotation = $(foreach g,$(1),$(rotation_$g:%=tests/integration/cluster/%.sh))
-# The long tests that must run alone rotate with them.
-alone_0 := tests/sim/processors.sh
-alone_1 := $(check_mutants)
-alone_2 := $(check_everyday)
-# The time of the last commit is the default, so that a failure can be repeated.
-rotation_seed = $(or $(SEED),$(shell git log -1 --format=%ct 2>/dev/null || date +%Y%m%d))
-rotation_group = $(shell expr $(rotation_seed) / 7 % 3)
-# These are long too, and begin early so that no lane is left running alone at the end.
-check_long := $(patsubst %,tests/integration/cluster/%.sh,fencing/startup_wait fencing/shared_network random/random_faults)
-check_rotated = $(call rotation,$(rotation_group)) $(check_long) \
-	$(filter-out $(call rotation,0 1 2) $(check_long),$(check_cluster))
+# The longest cluster scripts begin first, so that no lane is left running alone at the end.
+check_long := $(patsubst %,tests/integration/cluster/%.sh, \
+	fencing/startup_wait configuration/add_remove_disk disk/outage configuration/task_sequences \
+	fencing/pacemaker_news diagnosis/why configuration/edited_files diagnosis/operator_messages \
+	fencing/fence_coordination disk/other_disks configuration/coordinated_restart \
+	manual/troubleshooting configuration/no_cluster_conf fencing/shared_network random/random_faults)
 # What users run first, and the main guarantees, on real corosync. The longest script comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
 	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data cman/cman_tool_single)
@@ -185,11 +176,10 @@ check-all:
 	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(build) tests
 	$(Q)$(build) tests FUZZ=1
-	@echo "SEED=$(rotation_seed) selects among the longest tests."
-	$(Q)$(as_root) MUTANTS_SAMPLE=$(or $(MUTANTS_SAMPLE),random) \
-		$(run) $(quiet) $(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) -j 1 \
-		$(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) $(alone_$(rotation_group)) \
-		$(lanes) $(check_vm) $(check_rotated) $(check_cman)
+	$(Q)$(as_root) $(run) $(quiet) \
+		$(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) \
+		-j 1 $(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) \
+		$(lanes) $(check_vm) $(check_long) $(filter-out $(check_long),$(check_cluster)) $(check_cman)
 
 # The package builds run this target, which needs only cmocka in addition to the build dependencies.
 .PHONY: check-build
@@ -274,7 +264,7 @@ define whole_soak
 	$(Q)$(submake) soak SOAK=rounds TESTS="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
 	$(call parts,soak,reproducible sbuild)
 	$(Q)$(submake) check-debian13
-	$(call parts,soak,machines debian12)
+	$(call parts,soak,debian12)
 endef
 
 # Check all configurations of the formal models, and all mutants that the lock-step run must kill.
@@ -349,9 +339,6 @@ define soak_days
 	$(Q)$(build) $(needs_cluster)
 	$(Q)$(as_root) tests/lib/tools/days 20
 endef
-
-# The same on fresh machines. "make check-debian13" must have built their image.
-soak_machines = $(Q)$(as_root) PAIRS=all tests/lib/tools/days 10 tests/system/machines/random_days.sh
 
 # Inject all transient faults of normal operation, each at full length. This takes over an hour.
 define soak_everyday

@@ -40,3 +40,12 @@ jobs:
           persist-credentials: false
       - name: Run the demo, the linters and the tests
         run: .ci/run
+      - name: Pack the logs of failed tests, including those that passed when run again
+        if: always()
+        run: find /tmp -maxdepth 1 -name 'qdisk-failed.*' -exec tar -czf logs.tar.gz {} +
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: logs
+          path: logs.tar.gz
+          if-no-files-found: ignore

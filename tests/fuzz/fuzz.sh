@@ -19,7 +19,7 @@ export UBSAN_OPTIONS=print_stacktrace=1${UBSAN_OPTIONS:+:$UBSAN_OPTIONS}
 # Inputs are small and should be processed almost instantly, so reaching either limit is a bug.
 limits=(-rss_limit_mb=1024 -timeout=10)
 
-# target_run SECONDS TARGET LOG
+# target_run SECONDS TARGET LOG [OPTION...]
 # Fuzz one target, starting from the stored inputs. Returns the fuzzer's exit status.
 target_run() {
 	local seconds=$1 target=$2 log=$3 dict=$here/$2.dict work=$FUZZ_BUILD/work/$2

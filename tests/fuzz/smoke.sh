@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Fuzzing smoke test. Each target replays its stored inputs and then fuzzes briefly; the result is
 # one TAP line per target. Two targets run at a time, so that all fuzzing takes about FUZZ_SECONDS
-# (default 60), plus the time to replay the stored inputs.
+# (default 60), plus the time to replay the stored inputs. The seed is fixed; "make fuzz" uses new ones.
 # shellcheck source=tests/fuzz/fuzz.sh
 . "$(dirname "$0")/fuzz.sh"
 
@@ -12,7 +12,7 @@ each=$((${FUZZ_SECONDS:-60} * 2 / ${#targets[@]}))
 
 smoke() {
 	local log=$FUZZ_BUILD/smoke.$1.log
-	if target_run "$each" "$1" "$log"; then
+	if target_run "$each" "$1" "$log" -seed=1; then
 		echo "ok - fuzz $1: $(target_count "$log") inputs"
 	else
 		target_why "$log" | sed 's/^/# /'

@@ -10,7 +10,6 @@
 # Environment: BUILD           the directory with the objects and programs (default build/)
 #              CC              the compiler (default gcc)
 #              JOBS            the number of mutants that run at once (default: one per processor)
-#              MUTANTS_SAMPLE  run only the sample that this seed selects; "random" draws a seed
 set -u
 export LC_ALL=C QDISK_REBOOT=deny
 cd "$(dirname "$0")/../.." || exit 99
@@ -24,8 +23,6 @@ BUILD=$(readlink -m "${BUILD:-build}")
 work=$BUILD/mutants
 ulimit -c 0
 
-# A sample contains one in so many of the mutants for each killer.
-declare -A one_in=([simulator]=3 [unit]=1 [lockstep]=8)
 # The mutants' names; their files; the value of each "NAME FIELD"; and the unit tests' programs.
 names=()
 declare -A file_of fields program_of
@@ -86,16 +83,6 @@ plan() {
 	done
 }
 
-# sample SEED: pass on the lines of a plan that the seed selects.
-sample() {
-	local name killer
-	local -A count
-	while read -r name killer; do
-		count[$killer]=$((${count[$killer]:-$1} + 1))
-		[ $((${count[$killer]} % ${one_in[$killer]})) != 0 ] || echo "$name $killer"
-	done
-}
-
 # run_one NAME KILLER: test one mutant in a directory of its own. The file "result" there receives
 # the outcome, which starts with "killed" on success.
 run_one() {
@@ -142,12 +129,6 @@ esac
 [ $# != 0 ] || set -- tests/mutants/*.txt
 tests=$(plan "$@") || exit 2
 check "all ${#names[@]} mutants apply and name a test" definitions_are_valid
-if [ -n "${MUTANTS_SAMPLE:-}" ]; then
-	seed=${MUTANTS_SAMPLE/random/$RANDOM}
-	tests=$(sample "$seed" <<<"$tests")
-	# This is a test line, because tests/lib/tools/run prints comments only after a failure.
-	check "MUTANTS_SAMPLE=$seed selects $(grep -c . <<<"$tests") tests" test -n "$tests"
-fi
 [ -n "$tests" ] || { tap_done; exit; }
 [[ $tests != *" lockstep"* ]] || verifiers_build || { echo "Bail out! cannot build the verifiers; is spin installed?"; exit 1; }
 run_all "$tests"

@@ -5,7 +5,7 @@
 #	service.sh CASE...	run these cases
 #	service.sh all		run all single faults, which takes hours
 #	service.sh pairs COUNT	run that many random pairs of faults
-#	service.sh		run one single fault, chosen by the seed
+#	service.sh		cut the power of the master, which runs the service
 #	service.sh --list	print all single faults
 #
 # A case is FAULT:TARGET:SERVICE:NODES:DEVICE, such as cable:1:2:2:fast. The fault (faults.inc) hits
@@ -24,8 +24,7 @@
 #                               can be resumed; remove it after changing the code
 #              SERVICE_JOBS     the number of clusters that run at once (default 4)
 #              SERVICE_KINDS    the kinds of cluster with a quorum disk (default "add conf")
-#              SERVICE_SEED     a number. By default it is derived from the source tree for a single
-#                               fault, so that each commit tests another one, and random for pairs.
+#              SERVICE_SEED     the number that determines the pairs (default: a random one)
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/rig/tap.sh
@@ -74,12 +73,6 @@ random_pairs() {
 is_case() {
 	[[ $1 =~ ^([a-z_]+)(,[0-9.]+)?(\+([a-z_]+)@[1-3])?:[1-3]:[1-3]:[23]:(fast|slow)$ ]] &&
 		declare -F "fault_${BASH_REMATCH[1]}" "fault_${BASH_REMATCH[4]:-cable}" > /dev/null
-}
-
-tree_seed() {
-	local tree
-	tree=$(git -C "$here" rev-parse 'HEAD^{tree}' 2> /dev/null) || tree=0
-	echo $((16#${tree:0:6}))
 }
 
 # result KIND CASE: print the counts of a finished run, or nothing.
@@ -181,12 +174,7 @@ pairs)
 	diag "SERVICE_SEED=$seed"
 	mapfile -t cases < <(random_pairs "${2:-10}")
 	;;
-'')
-	seed=${SERVICE_SEED:-$(tree_seed)}
-	diag "SERVICE_SEED=$seed"
-	mapfile -t cases < <(all_cases)
-	cases=("${cases[seed % ${#cases[@]}]}")
-	;;
+'') cases=(power:1:1:2:fast) ;;
 *) cases=("$@") ;;
 esac
 for case in "${cases[@]}"; do

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios for routine tasks that follow each other closely, as in
- * tests/system/machines/random_days.sh. The nodes that a task does not concern must keep quorum. */
+/* Scenarios for routine tasks that follow each other closely. The nodes that a task does not
+ * concern must keep quorum. */
 #include "../sim.h"
 
 static sim_set all_machines(const struct sim_world *w)

@@ -1,19 +1,21 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# starts_once.sh RELEASE: smoke test of the packages. Builds them on a minimal system of this Debian
+# starts_once.sh: smoke test of the packages. Builds them on a minimal system of a Debian
 # release and installs them on a fresh machine. The daemon must start with that release's corosync,
 # keep running through an upgrade, and stop when the package is removed. Needs root. Prints TAP.
 #
 # The test takes a few minutes and caches nothing. "make check-debian13" runs the
 # other package tests.
+#
+# Environment: RELEASE  the Debian release (default: trixie)
 set -u -o pipefail
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/lib/rig/tap.sh
 . tests/lib/rig/tap.sh
 # shellcheck source=tests/system/machines/machine.inc
 . tests/system/machines/machine.inc
-release=$1
+release=${RELEASE:-trixie}
 at=$(mktemp -d)
 end() {
 	[ -z "${M:-}" ] || machines_end

@@ -13,7 +13,7 @@
 #	DAYS="1 2" tests/integration/cluster/configuration/task_sequences.sh		# run the days with these seeds
 #	STEPS="token:1 power_fails:2" tests/integration/cluster/configuration/task_sequences.sh	# run these TASK:NODE steps
 #
-# By default, one random part and one random day are run. tests/lib/tools/days runs many days, and
+# By default, part 1 and the day with seed 1 are run. tests/lib/tools/days runs many days, and
 # minimizes one that fails.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
@@ -322,7 +322,7 @@ steps() {
 }
 
 scenario_reset() { tap_done; exit 1; } # each scenario continues the previous one
-[ -n "${CHANGES+given}${DAYS:-}${STEPS:-}" ] || CHANGES=$((RANDOM % 10 + 1)) DAYS=$RANDOM
+[ -n "${CHANGES+given}${DAYS:-}${STEPS:-}" ] || CHANGES=1 DAYS=1
 diag "CHANGES='${CHANGES:=}' DAYS='${DAYS:=}' STEPS='${STEPS:=}'"
 cluster_start 3 fence=none token=3000 default_times=1 data=8388608 label=alpha lun=faulty
 qdiskd_without_cluster_conf

@@ -4,7 +4,7 @@
 # disk. The cluster runs Pacemaker with one service and ordinary fence devices, and has watchdogs.
 # When the disk returns, that must not disturb any node. Needs FUSE and Pacemaker.
 #
-# Environment: NODES  cluster sizes: "2", "3" or "2 3" (default: a random one; both with RIG_LONG)
+# Environment: NODES  cluster sizes: "2", "3" or "2 3" (default: both)
 # shellcheck source=tests/integration/cluster/fencer.inc
 . "$(dirname "$0")/../fencer.inc"
 # shellcheck source=tests/lib/rig/watchdog.sh
@@ -358,8 +358,7 @@ majority_scenarios() {
 }
 
 scenario_reset() { tap_done; exit 1; } # each scenario continues the previous one
-NODES=${NODES:-${RIG_LONG:+2 3}}
-for nodes in ${NODES:-$((2 + RANDOM % 2))}; do
+for nodes in ${NODES:-2 3}; do
 	diag "NODES=$nodes"
 	fencer_rig_start "$nodes" "outage_mode: 1;watchdog: /run/fakedog/watchdog" lun=faulty token=1500
 	{

@@ -3,8 +3,7 @@
 # pacemaker_news.sh: a fencing by Pacemaker and an administrator's confirmation count once, and at once,
 # whatever the clocks show. healthy.inc describes the clusters.
 #
-# Environment: PARTS  any of "stall", "confirm" and "clock" (default: stall and a random other one; all
-#                     with RIG_LONG)
+# Environment: PARTS  any of "stall", "confirm" and "clock" (default: all)
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 RIG_PROGRAMS+=" wallclock.so"
@@ -189,9 +188,7 @@ part_clock() {
 
 scenario_reset() { disk_path "1 2" ok; }
 
-extras=(confirm clock)
-PARTS=${PARTS:-${RIG_LONG:+stall ${extras[*]}}}
-for part in ${PARTS:-stall ${extras[RANDOM % 2]}}; do
+for part in ${PARTS:-stall confirm clock}; do
 	diag "PARTS=$part"
 	"part_$part"
 done

@@ -3,11 +3,11 @@
 # startup_wait.sh: a node that starts before its peers waits for them, as it does without a quorum
 # disk. Also check what ends that wait. healthy.inc describes the clusters.
 #
-# Environment: PARTS  any of "pair", "three", "delay", "missed", "forgotten" and "four" (default:
-#                     pair and a random other one; all with RIG_LONG)
+# Environment: PARTS  any of "pair", "three", "delay", "missed", "forgotten" and "four" (default: all)
 # shellcheck disable=SC2046	# lists of nodes
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
+export RIG_LIMIT=${RIG_LIMIT:-2300}
 cluster_enter "$@"
 
 # A node that does not wait fences its peers within 20 seconds. WATCH_S also outlasts the short delay.
@@ -319,9 +319,7 @@ scenario_reset() {
 	cluster_replace "$kind" 2 1
 }
 
-extras=(three delay missed forgotten four)
-PARTS=${PARTS:-${RIG_LONG:+pair ${extras[*]}}}
-for part in ${PARTS:-pair ${extras[RANDOM % ${#extras[@]}]}}; do
+for part in ${PARTS:-pair three delay missed forgotten four}; do
 	diag "PARTS=$part"
 	for kind in $KINDS; do "part_$part"; done
 done

@@ -4,8 +4,10 @@
 # cluster of two to five nodes and injects several series of faults. tests/integration/cluster/random/plan.inc defines
 # the random choices, and tests/integration/cluster/random/judge.inc the properties that must hold.
 #
-# Environment: RANDOM_SECONDS   start no further campaign after this time (default: 180)
-#              RANDOM_SEED      replay the faults of this seed (default: a new one, printed)
+# By default, the script runs the first three campaigns of seed 1, so that CI always tests the same.
+#
+# Environment: RANDOM_SECONDS   start campaigns for this long instead, with a new seed
+#              RANDOM_SEED      replay the faults of this seed
 #              RANDOM_CAMPAIGN  run only this campaign of the seed
 #              RANDOM_PLAN      run this plan file, from plan_draw or handwritten, instead of a seed
 #              NO_GUARD         do not simulate the watchdog. The safety argument depends on it, so
@@ -20,9 +22,11 @@
 . "$(dirname "$0")/judge.inc"
 # shellcheck source=tests/integration/cluster/random/campaign.inc
 . "$(dirname "$0")/campaign.inc"
-export RANDOM_SECONDS=${RANDOM_SECONDS:-180}
-export RANDOM_SEED=${RANDOM_SEED:-$((SRANDOM % 1000000))}
-export RIG_LIMIT=$((RANDOM_SECONDS + 400))
+if [ -n "${RANDOM_SECONDS:-}" ]; then
+	export RANDOM_SEED=${RANDOM_SEED:-$((SRANDOM % 1000000))}
+	export RIG_LIMIT=$((RANDOM_SECONDS + 400))
+fi
+RANDOM_SEED=${RANDOM_SEED:-1}
 cluster_enter "$@"
 
 declare -A COUNT=()
@@ -62,7 +66,13 @@ campaigns() {
 	done
 }
 
-diag "seed $RANDOM_SEED; replay: make soak SOAK=random SEED=$RANDOM_SEED SECONDS=$RANDOM_SECONDS"
-if [ -n "${RANDOM_PLAN:-}${RANDOM_CAMPAIGN:-}" ]; then campaign "${RANDOM_CAMPAIGN:-1}"; else campaigns; fi
+diag "seed $RANDOM_SEED; replay: make soak SOAK=random SEED=$RANDOM_SEED"
+if [ -n "${RANDOM_PLAN:-}${RANDOM_CAMPAIGN:-}" ]; then
+	campaign "${RANDOM_CAMPAIGN:-1}"
+elif [ -n "${RANDOM_SECONDS:-}" ]; then
+	campaigns
+else
+	for number in 1 2 3; do campaign $number; done
+fi
 diag "$SECONDS s in all:$(for kind in "${!COUNT[@]}"; do printf ' %s %s,' "$kind" "${COUNT[$kind]}"; done | sed 's/,$//')"
 tap_done

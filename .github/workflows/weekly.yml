@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# The long test suites, which do not fit into the hour of .ci/run. Each has a runner of its own,
+# because many depend on timing. "make lint LINT=workflow" checks this file with actionlint.
+name: Weekly
+
+on:
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  suite:
+    strategy:
+      fail-fast: false
+      matrix:
+        make:
+          - check TESTS=mutants
+          - check TESTS=tests/sim/processors.sh
+          - check TESTS=tests/integration/transient_faults/everyday.sh
+          - check-debian13
+          - check-release
+          - soak-vm
+          - service SERVICE_KINDS=add
+          - service SERVICE_KINDS=conf
+          - soak SOAK=tasks
+          - soak SOAK=days
+          - soak SOAK=random SECONDS=1800
+          - fuzz
+    env:
+      # A test program that skips itself entirely is a failure.
+      TESTS_STRICT: 1
+    # The tests need root. Use only runners that are discarded after each job.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: debian:12
+      # The tests create namespaces, cgroups and loop devices.
+      options: --privileged --init --cgroupns=host
+      volumes:
+        - /dev:/dev
+        # The tests keep overlay layers in /tmp, which must not be on an overlay itself.
+        - /tmp:/tmp
+    steps:
+      - name: Install git and make
+        run: |
+          apt-get update
+          apt-get install -y ca-certificates git make
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Install the packages
+        run: tests/lib/tools/packages.sh --all
+      - name: Run the suite
+        run: make ${{ matrix.make }}
+      - name: Pack the logs of failed tests, including those that passed when run again
+        if: always()
+        run: find /tmp -maxdepth 1 -name 'qdisk-failed.*' -exec tar -czf logs.tar.gz {} +
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: logs-${{ strategy.job-index }}
+          path: logs.tar.gz
+          if-no-files-found: ignore
