@@ -32,12 +32,14 @@ static enum status_timeout path_timeout(const struct qd_state *s)
 
 static enum status_timeout peer_timeout(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
+	const bool timed_out = s->peer[id - 1].timed_out;
+
 	if (s->liveness.msg.disk_failed || !s->cs.quorate || !evictions_matter(s) ||
 	    !awaits_verdict(s, id))
 		return STATUS_TIMEOUT_NONE;
 	if (qd_has(s->cs.members & s->cs.disk_failed, id))
 		return path_timeout(s);
-	if (!s->peer[id - 1].timed_out)
+	if (!timed_out)
 		return STATUS_TIMEOUT_NONE;
 	if (qd_has(s->cs.members, id) && !qd_traffic_stalled(s, now_ms))
 		return STATUS_TIMEOUT_DAEMON;
