@@ -23,7 +23,7 @@ demo_failed() {
 	trap - ERR
 	printf '\n%sThe demo failed%s at line %s: %s\n' "$bold" "$plain" "$line" "$command"
 	say "The load is $(cut -d ' ' -f 1 /proc/loadavg), on $(nproc) processors. If other work needs them, try again later."
-	scenario_save demo
+	scenario_save demo || : # under "set -e", it would stop at the first missing file
 	exit 1
 }
 trap 'demo_failed "$LINENO" "$BASH_COMMAND"' ERR
