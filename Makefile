@@ -208,8 +208,11 @@ demo:
 	$(call parts,demo,$(DEMO))
 define demo_quorum
 	$(Q)tests/lib/tools/packages.sh --demo
-	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot faultlun)
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
+	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot faultlun) \
+		$T/demo/loopback.so
+	$(Q)if [ -c /dev/fuse ] && tests/lib/tools/privileged >/dev/null 2>&1; then \
+	$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh; \
+	else RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh --unprivileged; fi
 endef
 define demo_failover
 	$(Q)tests/lib/tools/packages.sh --rig

@@ -46,7 +46,7 @@ cluster_programs := cs_probe cman_tool_probe libcman_client libcman_limits local
 device_programs := test_aio test_aio_errors test_reopen_helper test_runner_hung test_watchdog lun_tool status_daemon
 vm_programs := $T/vm/witness $T/vm/writer
 helpers := $(vm_programs) $T/rig/wallclock.so $T/rig/nopaths.so $(rig_programs:%=$T/rig/%) $(cluster_programs:%=$T/cluster/%) \
-	$(device_programs:%=$T/device/%) $T/model
+	$(device_programs:%=$T/device/%) $T/model $T/demo/loopback.so
 
 # The programs that `make check` needs.
 short_programs = all $(unit_programs) $(short_sim) $(filter-out $(vm_programs),$(helpers))
@@ -59,8 +59,11 @@ $(rig_programs:%=$T/rig/%): $T/rig/%: $B/obj/tests/lib/rig/%.o
 	$(call link,$(if $(filter $*,$(with_fuse)),$(call pkg_libs,fuse3)) $(libs) -lm)
 
 # These libraries are preloaded into the programs that run on a test node.
-$(call obj,tests/lib/rig/wallclock.c tests/lib/rig/nopaths.c): extra_cppflags = -fPIC
+$(call obj,tests/lib/rig/wallclock.c tests/lib/rig/nopaths.c tests/demo/loopback.c): \
+	extra_cppflags = -fPIC
 $T/rig/wallclock.so $T/rig/nopaths.so: $T/rig/%.so: $B/obj/tests/lib/rig/%.o
+$T/demo/loopback.so: $(call obj,tests/demo/loopback.c)
+$T/rig/wallclock.so $T/rig/nopaths.so $T/demo/loopback.so:
 	$(call say,LD,$@)
 	$(Q)mkdir -p $(@D); $(CC) -shared -o $@ $<
 

@@ -2,17 +2,32 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # demo.sh: a narrated live demonstration of the quorum disk, with three corosync nodes and one
 # shared disk on this machine. `make demo` runs it. The exit status is 0 only if every check passes.
+#
+#	demo.sh [--unprivileged]
+#
+# A backend provides the nodes: namespaces.inc, or with --unprivileged, loopback.inc. It defines:
+#
+#	nodes_start NODES [key=value...]   boot nodes that have our programs; see rig_start
+#	$disk, $disk_attribute             the path of the disk, and how <quorumd> names it
+#	$heuristic                         a command that succeeds while the router is reachable
+#	$about_*                           the parts of the narration that differ
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../integration/cluster/cluster.sh"
 # shellcheck source=tests/demo/nodes.inc
 . "$(dirname "$0")/nodes.inc"
-[ -c /dev/fuse ] || { echo "The demo needs /dev/fuse. Run 'modprobe fuse' as root." >&2; exit 1; }
-cluster_enter "$@"
+if [ "${1:-}" = --unprivileged ]; then
+	# shellcheck source=tests/demo/loopback.inc
+	. "$(dirname "$0")/loopback.inc"
+else
+	# shellcheck source=tests/demo/namespaces.inc
+	. "$(dirname "$0")/namespaces.inc"
+fi
 # shellcheck source=tests/demo/demo.inc
 . "$(dirname "$0")/demo.inc"
 
-stanza="<quorumd label=\"demo\" interval=\"0.3\" tko=\"10\" votes=\"2\" reboot=\"0\">
-  <heuristic program=\"qdisk-ping $ROUTER\" interval=\"1\" tko=\"2\"/>
+stanza="<quorumd $disk_attribute
+         interval=\"0.3\" tko=\"10\" votes=\"2\" reboot=\"0\">
+  <heuristic program=\"$heuristic\" interval=\"1\" tko=\"2\"/>
 </quorumd>"
 
 cluster_conf_print() {
@@ -20,10 +35,15 @@ cluster_conf_print() {
 	echo "$stanza</cluster>"
 }
 
-# typed NODE COMMAND...: run the command on the node, and show it with its output.
-typed() {
+# typed_quietly NODE COMMAND...: run the command on the node. Show it, and its output if it fails.
+typed_quietly() {
 	say "n$1# ${*:2}"
 	node_exec "$@" > "$RIG_ST/typed" 2>&1 || { excerpt < "$RIG_ST/typed"; return 1; }
+}
+
+# typed NODE COMMAND...: run the command on the node, and show it with its output.
+typed() {
+	typed_quietly "$@" || return
 	grep . "$RIG_ST/typed" | excerpt
 }
 output_has() { grep -q -- "$1" "$RIG_ST/typed"; }
@@ -34,31 +54,27 @@ node_joins() {
 	typed "$1" cman_tool join -P > "$RIG_ST/joined" || { cat "$RIG_ST/joined"; return 1; }
 }
 
+heuristic_is_down() { status_is "$1" '.heuristics[0].up' false; }
+
 seconds_until() { ms_between "$since" "$1" | awk '{ printf "%.1f", $1 / 1000 }'; }
 
 began=$(rig_now)
 echo
 echo "${bold}A quorum disk for corosync: three nodes, one shared disk, no arbitrator${plain}"
-say "" "Three real corosync nodes run in namespaces on this machine. Each has its own" \
-	"network link, fence device and path to one shared disk. Your disks and" \
-	"networks are not touched."
-rig_start 3 token=5500 interval=300 tko=10 lun=faulty
-router_start
-for n in 1 2 3; do
-	packages_install $n
-	cluster_conf_print | cluster_conf_install $n
-done
+say "" "${about_nodes[@]}"
+nodes_start 3 token=5500 interval=300 tko=10
+for n in 1 2 3; do cluster_conf_print | cluster_conf_install $n; done
 
 title "mkqdisk labels the shared disk"
-say "n1# mkqdisk -y -c /dev/qlun -l demo"
-mkqdisk_in 1 -y -c /dev/qlun -l demo | grep ^Writing | excerpt
-mkqdisk_in 2 -f demo > /dev/null
+typed_quietly 1 mkqdisk -y -c "$disk" -l demo
+grep ^Writing "$RIG_ST/typed" | excerpt
+output_has '^Writing new quorum disk label'
 
 title "cluster.conf names the disk and a heuristic"
 excerpt <<< "$stanza"
 say "" "Each node has 1 vote and the disk has 2, so quorum needs 3 of 5. qdiskd writes" \
 	"a heartbeat to the disk every 0.3 s, and a node that misses 10 is fenced." \
-	"The heuristic pings the router."
+	"$about_heuristic"
 
 title "The nodes join"
 for n in 1 2 3; do node_joins $n; done
@@ -89,8 +105,10 @@ title "The network splits into {n1, n2} and {n3}; only n3 reaches the router"
 rig_split 3 "1 2"
 await 120 agree 3
 for n in 1 2; do await 60 node_blocked $n 1,2; done
+for n in 1 2; do await 60 heuristic_is_down $n; done
 no_node_fenced "$since"
-say "The heuristic decides: n3 gets the disk's votes, although it is outnumbered." ""
+say "The heuristic fails on n1 and n2, so n3 gets the disk's votes, although it is" \
+	"outnumbered." ""
 votes
 say "" "Pacemaker would now fence n1 and n2. Here, the network is repaired instead."
 rig_heal
@@ -108,6 +126,7 @@ assert_no_split_brain
 [ "$(grep -cE ' (off|reboot) .* ok$' "$RIG_ST/fence.log")" = 3 ]
 since=$began
 say "" "Two separate partitions were never both quorate, and only the three failed" \
-	"nodes were fenced. The demo took $(seconds_until "$(rig_now)") s, and now removes its nodes. Next:" "" \
+	"nodes were fenced. The demo took $(seconds_until "$(rig_now)") s, and now removes its nodes." \
+	"$about_next" "" \
 	"    make demo DEMO=failover   a web server fails over under Pacemaker" \
 	"    make playground           a live cluster that you can break yourself"
