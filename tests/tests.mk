@@ -115,7 +115,8 @@ check_long := $(patsubst %,tests/integration/cluster/%.sh, \
 	manual/troubleshooting configuration/no_cluster_conf fencing/shared_network random/random_faults)
 # What users run first, and the main guarantees, on real corosync. The longest script comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
-	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data cman/cman_tool_single)
+	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data \
+	cman/cman_tool_single fencing/listener)
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
