@@ -37,6 +37,24 @@ tool_shows() {
 	[ "$code" = 0 ] && [ "$out" = "$want" ]
 }
 
+# edit NODE SED: edit the node's cluster.conf with a sed script.
+edit() { sed -i "$2" "$RIG_ST/n$1/cluster.conf"; }
+
+# reload_is_refused SED TEXT: with this mistake in cluster.conf, node 1 must keep its configuration.
+reload_is_refused() {
+	local good generated version
+	tool 1 version
+	version=$out
+	good=$(< "$RIG_ST/n1/cluster.conf") generated=$(node_exec 1 cksum /etc/corosync/corosync.conf)
+	edit 1 "$1"
+	tool 1 version -r
+	[ "$code" = 1 ]
+	[[ $err == *"$2"* ]]
+	tool_shows 1 "$version" version
+	[ "$(node_exec 1 cksum /etc/corosync/corosync.conf)" = "$generated" ]
+	file_replace "$RIG_ST/n1/cluster.conf" <<< "$good"
+}
+
 # runs NODE PROGRAM: succeed if the program is running on the node. A process that has exited does
 # not count, even if its parent has not reaped it yet.
 runs() { node_exec "$1" pgrep --runstates R,S,D,T -x "$2" > /dev/null; }

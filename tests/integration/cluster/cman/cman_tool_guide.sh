@@ -72,6 +72,12 @@ cluster_is_up_by_join_alone() {
 	tool "$n" nodes -n myQDisk -F id,type,votes,name
 	result_is 0 "0 M $CONF_votes myQDisk " ""
 }
+# Only the running qdiskd finds this mistake, after corosync has loaded the new file.
+reload_that_qdiskd_rejects_is_undone() {
+	local newer='s/config_version="1"/config_version="2"/'
+	reload_is_refused "$newer; s|<quorumd |&watchdog='/dev/none' |" "watchdog /dev/none"
+	await $((3 * RIG_MASTER_S)) agree 1 2
+}
 # The gateway is the only heuristic, so the node's score is insufficient without it.
 node_without_its_gateway_reboots() {
 	node_exec 2 ip route add blackhole "$gateway/32"
@@ -114,6 +120,7 @@ two_nodes_of_the_guide() {	# INTERVAL_MS TOKEN
 	guide_start 2 votes=1 token="$2" interval="$1"
 	guide "$(conf_seconds "$1")" "$2" 3 1 "$(ping_heuristic)"
 	scenario cluster_is_up_by_join_alone
+	scenario reload_that_qdiskd_rejects_is_undone
 	scenario_long node_without_its_gateway_reboots
 	scenario master_without_power_leaves_a_quorate_survivor
 	rig_stop

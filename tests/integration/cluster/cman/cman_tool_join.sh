@@ -10,9 +10,6 @@ libcman_under
 join="-t 60 -w join -P"
 is_file() { node_exec "$1" test -e "$2"; }
 
-# edit NODE SED: edit the node's cluster.conf with a sed script.
-edit() { sed -i "$2" "$RIG_ST/n$1/cluster.conf"; }
-
 join_without_a_valid_configuration_changes_nothing() {
 	edit 1 's/<quorumd /<quorumd tko="none" /; s/ tko="8"//'
 	# shellcheck disable=SC2086	# a list of words
@@ -126,21 +123,6 @@ join_options_override_cluster_conf() {
 	# shellcheck disable=SC2086
 	tool 2 $join
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree 1 2
-}
-
-# reload_is_refused SED TEXT: with this mistake in cluster.conf, node 1 must keep its configuration.
-reload_is_refused() {
-	local good generated version
-	tool 1 version
-	version=$out
-	good=$(< "$RIG_ST/n1/cluster.conf") generated=$(node_exec 1 cksum /etc/corosync/corosync.conf)
-	edit 1 "$1"
-	tool 1 version -r
-	[ "$code" = 1 ]
-	[[ $err == *"$2"* ]]
-	tool_shows 1 "$version" version
-	[ "$(node_exec 1 cksum /etc/corosync/corosync.conf)" = "$generated" ]
-	file_replace "$RIG_ST/n1/cluster.conf" <<< "$good"
 }
 
 # Install a new version on one node after the other.
