@@ -55,6 +55,28 @@ add_asks_once_and_confirms_the_vote() {
 	[ "$(cib_find "//nvpair[@name='no-quorum-policy' or @name='pcmk_delay_max']/@value")" = freeze ]
 }
 
+# The fence delays and the policy change before corosync.conf does, so they must change back too.
+failed_remove_restores_the_cib_and_the_files() {
+	cib_summary > "$RIG_ST/cib.before"
+	chown 1:2 "$RIG_ST/n1/corosync.conf"
+	chmod 640 "$RIG_ST/n1/corosync.conf"
+	echo 'corosync push' > "$RIG_ST/manager.fails"
+	refuses 'the previous configuration is active again' remove-disk
+	[ ! -e "$RIG_ST/manager.fails" ]
+	output_has '^# set the fence delay pcmk_delay_max=20 '
+	output_has 'from freeze back to stop'
+	cib_summary | diff "$RIG_ST/cib.before" -
+	vote_is_counted
+}
+
+# The file can hold a secret. The previous scenario has saved it, and has replaced it twice.
+corosync_conf_and_its_backup_keep_owner_and_mode() {
+	local file
+	for file in /etc/corosync/corosync.conf /var/lib/qdisk/corosync.conf.before; do
+		[ "$(node_exec 1 stat -Lc '%u:%g %a' $file)" = '1:2 640' ]
+	done
+}
+
 harmful_changes_are_refused() {
 	refuses 'already has a quorum disk' add-disk --label other
 	refuses 'there is no setting' set rebot=0
@@ -69,10 +91,7 @@ harmful_changes_are_refused() {
 	refuses 'at least two nodes' remove-node n2
 }
 
-remove_plans_a_fence_delay_and_the_old_policy() {
-	succeeds remove-disk --show
-	output_has 'set the fence delay pcmk_delay_max=20 '
-	output_has 'from freeze back to stop'
+remove_plans_a_fence_delay_if_none_was_saved() {
 	primitive power stonith:fence_ipmilan | cib_write
 	succeeds remove-disk --show
 	output_has 'set the fence delay pcmk_delay_max=15s '
@@ -123,8 +142,10 @@ pair_rig_start
 scenario add_changes_nothing_without_consent
 scenario add_rolls_back_when_qdiskd_does_not_start_on_a_node
 scenario add_asks_once_and_confirms_the_vote
+scenario failed_remove_restores_the_cib_and_the_files
+scenario corosync_conf_and_its_backup_keep_owner_and_mode
 scenario harmful_changes_are_refused
-scenario remove_plans_a_fence_delay_and_the_old_policy
+scenario remove_plans_a_fence_delay_if_none_was_saved
 scenario pair_without_fencing_does_not_get_two_node
 scenario upgrade_keeps_a_daemon_that_would_not_start_again
 scenario upgrade_restarts_qdiskd_while_both_nodes_run
