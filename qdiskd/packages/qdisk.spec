@@ -11,12 +11,12 @@ Release:        1%{?dist}
 Summary:        Quorum disk for corosync 3
 License:        BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
-BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel >= 3.1 libqb-devel
+BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel >= 3.1.1 libqb-devel
 BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel zlib-devel
 BuildRequires:  pacemaker-libs-devel
 # The unit tests need these.
 BuildRequires:  libcmocka-devel util-linux
-Requires:       corosync >= 3.1
+Requires:       corosync >= 3.1.1
 Requires:       diffutils
 Requires:       findutils
 Requires:       gawk

@@ -8,7 +8,7 @@
  * state, and never waits for corosync. This code makes no protocol decisions, does not log, and
  * never accesses the quorum disk.
  *
- * It works with corosync 3.0 and later (libquorum's model v0). It relies on the following behavior,
+ * It uses libquorum's model v0. It relies on the following behavior,
  * which was observed in corosync 3.1.7 and is tested by tests/integration/cluster/corosync/cs_adapter.sh:
  *
  *  - Votequorum's nodelist callback arrives at the start of the sync phase, with the new ring ID.
