@@ -210,9 +210,7 @@ define demo_quorum
 	$(Q)tests/lib/tools/packages.sh --demo
 	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot faultlun) \
 		$T/demo/loopback.so
-	$(Q)if [ -c /dev/fuse ] && tests/lib/tools/privileged >/dev/null 2>&1; then \
-	$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh; \
-	else RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh --unprivileged; fi
+	$(Q)$(as_root) --if-possible RIG_BUILD=$(CURDIR)/$B tests/demo/demo.sh
 endef
 define demo_failover
 	$(Q)tests/lib/tools/packages.sh --rig

@@ -3,9 +3,7 @@
 # demo.sh: a narrated live demonstration of the quorum disk, with three corosync nodes and one
 # shared disk on this machine. `make demo` runs it. The exit status is 0 only if every check passes.
 #
-#	demo.sh [--unprivileged]
-#
-# A backend provides the nodes: namespaces.inc, or with --unprivileged, loopback.inc. It defines:
+# A backend provides the nodes: namespaces.inc, or without privileges, loopback.inc. It defines:
 #
 #	nodes_start NODES [key=value...]   boot nodes that have our programs; see rig_start
 #	$disk, $disk_attribute             the path of the disk, and how <quorumd> names it
@@ -15,12 +13,12 @@
 . "$(dirname "$0")/../integration/cluster/cluster.sh"
 # shellcheck source=tests/demo/nodes.inc
 . "$(dirname "$0")/nodes.inc"
-if [ "${1:-}" = --unprivileged ]; then
-	# shellcheck source=tests/demo/loopback.inc
-	. "$(dirname "$0")/loopback.inc"
-else
+if is_privileged && [ -c /dev/fuse ]; then
 	# shellcheck source=tests/demo/namespaces.inc
 	. "$(dirname "$0")/namespaces.inc"
+else
+	# shellcheck source=tests/demo/loopback.inc
+	. "$(dirname "$0")/loopback.inc"
 fi
 # shellcheck source=tests/demo/demo.inc
 . "$(dirname "$0")/demo.inc"

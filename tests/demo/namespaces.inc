@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # namespaces.inc: the backend of demo.sh that runs the nodes in the test rig, as root.
 
-[ -c /dev/fuse ] || { echo "The demo needs /dev/fuse. Run 'modprobe fuse' as root." >&2; exit 1; }
 cluster_enter "$@"
 
 disk=/dev/qlun

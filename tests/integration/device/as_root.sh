@@ -45,7 +45,7 @@ check root_wrapper_returns_built_files_to_user_except_machines owners
 
 targets() {
 	{ env -u MAKEFLAGS make -n demo check; for suite in device cluster; do env -u MAKEFLAGS make -n check TESTS=$suite; done; } 2> /dev/null |
-		grep -E 'tests/(lib/tools/run|demo/demo.sh)' | sed 's/^if .*; then //' > "$dir/lines"
+		grep -E 'tests/(lib/tools/run|demo/demo.sh)' > "$dir/lines"
 	[ "$(grep -c '^tests/lib/tools/root ' "$dir/lines")" = 4 ] && ! grep -v '^tests/lib/tools/root ' "$dir/lines" | sed 's/^/# /' | grep .
 }
 check make_targets_that_need_root_use_root_wrapper targets
