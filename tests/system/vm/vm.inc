@@ -79,9 +79,11 @@ debian_kernel_arguments() {
 }
 
 # debian_qemu_arguments N: print QEMU's options for the processor, memory and network of machine nN.
+# The machine has no PIT, so that its kernel calibrates its clock against the HPET. On a busy host,
+# the PIT has yielded a clock that ran twenty times too fast.
 debian_qemu_arguments() {
 	local i
-	echo "-cpu qemu64 -M pc -m 768 -device virtio-rng-pci"
+	echo "-cpu qemu64 -M pc,pit=off -m 768 -device virtio-rng-pci"
 	for i in 0 1 2; do
 		echo "-netdev tap,id=net$i,ifname=tap$1-$i,script=no,downscript=no"
 		echo "-device virtio-net-pci,netdev=net$i,mac=$(mac_address "$1" $i),romfile="
