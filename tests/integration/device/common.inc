@@ -20,7 +20,7 @@ export LC_ALL=C TZ=UTC QDISK_REBOOT=deny
 
 tap_count=0
 tap_failed=0
-tmp=
+unset tmp # with "set -u", a script that creates no directory fails instead of writing to /
 
 skip_all() {
 	echo "1..0 # SKIP $*"
@@ -77,7 +77,7 @@ clean_up() {
 	for ((i = ${#at_end_list[@]} - 1; i >= 0; i--)); do
 		eval "${at_end_list[i]}" > /dev/null 2>&1 || true
 	done
-	[ -z "$tmp" ] || rm -rf "$tmp"
+	[ -z "${tmp:-}" ] || rm -rf "$tmp"
 	exit "$tap_failed"
 }
 

@@ -124,5 +124,11 @@ still_true() {
 kinds=(command exit setting default json metric problem event libcman)
 for kind in "${kinds[@]}"; do "facts_$kind" | sed "s/^/$kind /"; done | sort -u > observed
 [ "${1-}" != --record ] || sort -u -o "$baseline" "$baseline" observed || exit 99
-for kind in "${kinds[@]}"; do check "${kind}_interface_is_compatible" still_true "$kind"; done
+for kind in "${kinds[@]}"; do
+	if [[ $EUID != 0 && $kind =~ exit|default ]]; then # only root can run "qdiskd -t"
+		skip "${kind}_interface_is_compatible" "$NEEDS_PRIVILEGES"
+	else
+		check "${kind}_interface_is_compatible" still_true "$kind"
+	fi
+done
 tap_done

@@ -77,6 +77,8 @@ TEST(reopen_helper_accepts_disk_with_latest_block_but_not_stale_copy)
 	struct reopen_helper f;
 	struct reopen_helper_reply a;
 
+	if (!test_is_privileged())
+		SKIP(NEEDS_PRIVILEGES);
 	for (int i = 0; i < 2; i++) {
 		(void)snprintf(dir[i], sizeof(dir[i]), "%.40s/%d", work_dir, i);
 		assert_int_equal(mkdir(dir[i], 0700), 0);

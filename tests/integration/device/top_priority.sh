@@ -4,6 +4,7 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 command -v crm_simulate > /dev/null || skip_all "Pacemaker is not installed"
+start_anywhere
 
 meta() { echo "<meta_attributes id='$1-m'><nvpair id='$1-n' name='$2' value='$3'/></meta_attributes>"; }
 

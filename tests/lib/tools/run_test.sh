@@ -91,8 +91,9 @@ own_rerun_is_shown() {
 check rerun_within_a_program_is_counted_and_shown own_rerun_is_shown
 
 skips_share_one_line() {
-	TESTS_UNPRIVILEGED="no sudo" counts "0 passed, 0 failed, 2 skipped" \
-		'for t in a b; do is_privileged || skip $t "$NEEDS_PRIVILEGES"; done; tap_done' &&
+	TESTS_UNPRIVILEGED="no sudo" counts "0 passed, 0 failed, 2 skipped" '
+		is_privileged || skip a "$NEEDS_PRIVILEGES"
+		diag "skipped: $NEEDS_PRIVILEGES"; echo "ok 2 # SKIP b"; echo 1..2' &&
 		[ "$(wc -l < "$dir/output")" = 2 ] && output_has '^skip  2 .*privileges: no sudo$'
 }
 check skips_for_privileges_share_one_line_with_the_reason skips_share_one_line
