@@ -41,6 +41,7 @@ RIG_NET=10.77.0
 RIG_BRIDGES="br0 br1 br2 br3"
 RIG_PROGRAMS="sampler split_brain_check mono" # helpers that every rig needs
 export RIG_DIR RIG_BUILD RIG_BIN RIG_NET
+export LC_ALL=C # in many locales, EPOCHREALTIME has a decimal comma
 # shellcheck source=tests/lib/rig/tap.sh
 . "$RIG_DIR/tap.sh"
 # shellcheck source=tests/lib/rig/conf.sh
