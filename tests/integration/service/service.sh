@@ -128,7 +128,9 @@ are_intended() {
 	for count in $2; do [[ " ${intended%%:*} " == *" $count "* ]] || return 1; done
 }
 
-# compare KIND CASE: report whether the case is no worse with this kind of cluster.
+# compare KIND CASE [last]: report whether the case is no worse with this kind of cluster. Without
+# "last", a failure that load can explain is only added to $postponed, because its rerun would
+# discard the failures that are not yet reported.
 compare() {
 	local name="$2 is no worse with $1" found expected
 	has_results "$1" "$2" || { not_ok "$name"; return; }
@@ -144,6 +146,7 @@ compare() {
 	diag "worse in: ${found:-nothing}${expected:+; faults.inc expects: ${expected%%:*}}"
 	# Load changes the downtime of both clusters, and can turn a short fault into a long one.
 	if [[ ${found:-$expected} == downtime* || $2 == short_* ]] && [[ $found != *twice* ]]; then
+		[ "${3:-}" = last ] || { postponed+=("$1 $2"); return; }
 		retry_alone "$2: the result depends on the load of the machine"
 	fi
 	not_ok "$name"
@@ -183,10 +186,12 @@ done
 
 runs_prepare
 run_missing "$here/observe.sh" "${cases[@]}"
+postponed=()
 for case in "${cases[@]}"; do
 	for kind in $kinds; do
 		compare "$kind" "$case"
 		explain "$kind" "$case"
 	done
 done
+for run in "${postponed[@]}"; do compare "${run% *}" "${run#* }" last; done
 tap_done

@@ -229,17 +229,20 @@ for i in "${!lanes[@]}"; do
 	lane "${lanes[i]}" "${of_lane[@]}" > "$RIG_TOP/lane.$i" 2>&1 &
 done
 wait
-for i in "${!lanes[@]}"; do
-	while read -r verdict name; do
-		case $verdict in
-		ok | not_ok) "$verdict" "$name" ;;
-		busy)
-			retry_alone "$name: the times differ, and the machine was busy"
-			not_ok "$name" ;;
-		'#') diag "$name" ;;
-		*) diag "$verdict $name" ;;
-		esac
-	done < "$RIG_TOP/lane.$i"
+# Report the inconclusive comparisons last, so that their rerun cannot discard another's failure.
+busy=() details='' busy_details=''
+while read -r verdict name; do
+	case $verdict in
+	ok | not_ok) printf %s "$details"; details=''; "$verdict" "$name" ;;
+	busy) busy+=("$name") busy_details+=$details details='' ;;
+	'#') details+="# $name"$'\n' ;;
+	*) details+="# $verdict $name"$'\n' ;;
+	esac
+done < <(cat "$RIG_TOP"/lane.?)
+printf %s "$details$busy_details"
+for name in "${busy[@]}"; do
+	retry_alone "$name: the times differ, and the machine was busy"
+	not_ok "$name"
 done
 lost=$MODEL_DIR/04_vote_expires_while_the_token_is_lost.txt
 if [ -n "${MODEL_ONLY:-}" ]; then
