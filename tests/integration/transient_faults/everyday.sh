@@ -72,6 +72,8 @@ node_shuts_down() {
 everybody_in() {
 	local n
 	everybody_joins && return
+	scenario_save everyday
+	rerun_announce "the nodes have not formed a cluster, and are power-cycled"
 	for n in $UP; do node_off "$n" || node_power_cut "$n"; done
 	everybody_joins
 }
