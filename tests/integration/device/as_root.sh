@@ -13,7 +13,7 @@ dir=$(mktemp -d) || exit 99
 trap 'kill "$root"; rm -rf "$dir"' EXIT
 user=61184 # a UID that no account uses
 mkdir -p "$dir"/{bin,build/machines}
-cp tests/lib/tools/root "$dir"
+cp tests/lib/tools/{root,privileged} "$dir"
 ln -s "$(command -v env)" "$(command -v id)" "$(command -v sh)" "$dir/bin"
 mkfifo "$dir"/{asked,answer}
 chown -R $user:$user "$dir"
@@ -42,6 +42,17 @@ with_sudo() {
 check root_wrapper_runs_command_through_sudo with_sudo
 owners() { [ "$(stat -c %u "$dir"/build/{new,machines/new} | xargs)" = "$user 0" ]; }
 check root_wrapper_returns_built_files_to_user_except_machines owners
+
+# falls_back REASON SCRIPT: if sudo consists of SCRIPT, the command runs as the user, for REASON.
+falls_back() {
+	printf '#!/bin/sh\n%s\n' "$2" > "$dir/bin/sudo"
+	as_user "$dir/bin:$PATH" ./root --if-possible printenv TESTS_UNPRIVILEGED &&
+		grep -qx "$1" "$dir/output"
+}
+check command_runs_as_user_if_sudo_refuses falls_back "sudo has not granted root" 'exit 1'
+# shellcheck disable=SC2016	# the inner shell expands it
+check command_runs_as_user_if_root_lacks_privileges \
+	falls_back "no namespaces" '[ "$1" = true ] || { echo no namespaces; exit 1; }'
 
 targets() {
 	{ env -u MAKEFLAGS make -n demo check; for suite in device cluster; do env -u MAKEFLAGS make -n check TESTS=$suite; done; } 2> /dev/null |

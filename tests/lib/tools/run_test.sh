@@ -50,6 +50,10 @@ check failure_before_a_request_to_retry_is_kept \
 	counts "0 passed, 1 failed, 0 skipped" '[ "$attempt" != 1 ] || { not_ok a; echo 1..1; exit 75; }; ok a; tap_done'
 check scenario_that_keeps_failing_on_a_busy_machine_fails_and_the_next_one_runs \
 	counts "After 2 reruns: 1 passed, 1 failed, 0 skipped" "$failing_scenario"
+check split_brain_on_a_busy_machine_is_not_run_again \
+	counts "1 passed, 1 failed, 0 skipped" "${failing_scenario/broken ]/broken ] || return 2}"
+check program_without_a_plan_fails counts "1 passed, 1 failed, 0 skipped" 'ok a'
+check program_that_ends_early_fails counts "1 passed, 1 failed, 0 skipped" 'echo 1..2; ok a'
 check skip_followed_by_a_crash_fails \
 	counts "0 passed, 1 failed, 1 skipped" 'echo "1..0 # SKIP no root"; exit 1'
 check failed_test_with_a_skip_comment_fails \
@@ -83,6 +87,17 @@ rerun_keeps_the_evidence() {
 		[ "$(sort "$dir"/qdisk-failed.no_node_fenced.*/events | xargs)" = "run 1 run 2" ]
 }
 check rerun_prints_the_failed_assertion_and_keeps_the_logs rerun_keeps_the_evidence
+
+service_logs_are_kept() {
+	RIG_FAILED=$dir counts "After 1 rerun: 1 passed, 0 failed, 0 skipped" "
+		. '$here/../../integration/service/runs.inc'"'
+		results=$(mktemp -d)
+		trap results_dispose EXIT
+		echo "run $attempt" > "$results/log"
+		[ "$attempt" != 1 ] || retry_alone busy; ok a; tap_done' &&
+		[ "$(cat "$dir"/qdisk-failed.service.*/log)" = "run 1" ]
+}
+check rerun_of_the_service_comparison_keeps_the_logs service_logs_are_kept
 
 own_rerun_is_shown() {
 	counts "After 1 rerun: 1 passed, 0 failed, 0 skipped" \
