@@ -59,7 +59,9 @@ jobs:
         run: make ${{ matrix.make }}
       - name: Pack the logs of failed tests, including those that passed when run again
         if: always()
-        run: find /tmp -maxdepth 1 -name 'qdisk-failed.*' -exec tar -czf logs.tar.gz {} +
+        run: >-
+          tar -czf logs.tar.gz --ignore-failed-read --exclude='*.img'
+          /tmp/qdisk-failed.* /tmp/qdisk-lab.* build/service build/fuzz/found
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -87,7 +87,7 @@ count_add() { COUNT[$1]=$((${COUNT[$1]:-0} + $2)); }
 # timeline_save PLAN REPLAY: copy all evidence of the violation to a new directory, and print its path.
 timeline_save() {
 	local kept n
-	kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-random.XXXXXX") || return
+	kept=$(mktemp -d "${RIG_FAILED:-/tmp}/qdisk-failed.random.XXXXXX") || return
 	chmod 755 "$kept"
 	cp "$1" "$kept/plan"
 	cp "$RIG_ST"/{events,fence.log,rig.out,lun.img,split_brain.out} "$kept/" 2> /dev/null
