@@ -47,11 +47,19 @@ pcsd_prepare() {
 		systemctl start pcsd'
 }
 
+# pcsd_stop_limit N: pcsd's web server sometimes hangs when it is stopped. Keep it from delaying a
+# reboot of this machine by 90 seconds, which the tests would blame on our units.
+pcsd_stop_limit() {
+	local dir=$M/n$1/upper/etc/systemd/system/pcsd-ruby.service.d
+	mkdir -p "$dir" && printf '[Service]\nTimeoutStopSec=10\n' > "$dir/stop.conf"
+}
+
 # nodes_install N...: boot new machines, and give them the packages in $debs, a fence agent and pcsd.
 nodes_install() {
 	local n
 	for n; do
 		power_agent "$n" secret
+		pcsd_stop_limit "$n" || return 1
 		cp "$debs"/{qdisk,qdisk-pcs,corosync-qdevice,libnss3-tools}_*.deb "$M/n$n/upper/root/" &&
 			machine_on "$n" && on "$n" 'dpkg -i /root/*.deb > /dev/null' && pcsd_prepare "$n" || return 1
 	done
