@@ -6,11 +6,13 @@
  * /etc/wallclock contains the offset in seconds as a line of 12 bytes, such as "+0000003600\n".
  * The file is mapped and is parsed whenever the clock is read, so it must be updated in place.
  *
- * Corosync keeps the real time. The kernel does not know of the offset, so a timed wait could end at
- * once, and a real-time thread that repeats it would stall the whole host.
+ * The kernel does not know of the offset, so a timed wait could end at once, and a real-time thread
+ * that repeats it would stall the whole host. The library therefore converts the deadline with
+ * which libqb waits for a reply. Corosync, which has other timed waits, keeps the real time.
  */
 #include <errno.h>
 #include <fcntl.h>
+#include <semaphore.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -45,6 +47,15 @@ int clock_gettime(clockid_t clock, struct timespec *now)
 	if (rc == 0 && line && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
 		now->tv_sec += strtol(line, NULL, 10);
 	return rc;
+}
+
+int sem_timedwait(sem_t *restrict semaphore, const struct timespec *restrict deadline)
+{
+	struct timespec real = *deadline;
+
+	if (line)
+		real.tv_sec -= strtol(line, NULL, 10);
+	return sem_clockwait(semaphore, CLOCK_REALTIME, &real);
 }
 
 int gettimeofday(struct timeval *restrict now, void *restrict zone)
