@@ -45,9 +45,10 @@ fence_agents() { # UBUNTU_GROUP AGENT...
 }
 agents="resource-agents|resource-agents-base resource-agents|resource-agents-extra
 $(fence_agents base ipmilan scsi sbd) $(fence_agents extra dummy kdump apc)"
+# A minimal system has no /etc/hosts until netbase creates it.
 test="$demo $agents libcmocka-dev libxml2-utils psmisc kmod strace valgrind
 e2fsprogs bsdextrautils mandoc patch pacemaker pacemaker-cli-utils
-ipmitool openipmi sbd busybox nftables logrotate"
+ipmitool openipmi sbd busybox nftables logrotate netbase"
 clang="clang libclang-rt-dev"
 
 # `make dist` needs git only in a clone.
@@ -118,6 +119,7 @@ contents() {
 	resource-agents*) echo /usr/lib/ocf/resource.d/heartbeat/IPaddr2 ;;
 	fence-agents-*) echo "${1%%|*}" | sed 's/-agents-/_/' ;;
 	chromium*) echo chromium ;;
+	netbase) echo /etc/hosts ;;
 	openipmi) echo ipmi_sim ;;
 	nftables) echo nft ;;
 	qemu-system-x86) echo qemu-system-x86_64 ;;
