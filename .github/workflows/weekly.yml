@@ -30,7 +30,7 @@ jobs:
           - soak SOAK=random SECONDS=1800
           - fuzz
     env:
-      # The test runner fails a program that skips itself entirely.
+      # A test program that skips itself entirely is a failure.
       TESTS_STRICT: 1
     # The tests need root. Use only runners that are discarded after each job.
     runs-on: ubuntu-24.04

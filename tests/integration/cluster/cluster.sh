@@ -13,7 +13,7 @@ cluster_enter() {
 	for program in qdiskd mkqdisk qdisk-tool; do
 		[ -x "$RIG_BUILD/$program" ] || { echo "Bail out! $RIG_BUILD/$program is not built"; exit 99; }
 	done
-	command -v jq > /dev/null || rig_skip "jq is not installed"
+	command -v jq > /dev/null || skip_all "jq is not installed"
 	rig_enter "$@"
 	set -u
 }

@@ -27,7 +27,7 @@ node_install() {
 # failover_enter "$@": like cluster_enter, but also check for Pacemaker and the resource agents.
 failover_enter() {
 	pacemaker_needed busybox mkfs.ext4
-	[ -x /usr/lib/ocf/resource.d/heartbeat/Filesystem ] || rig_skip "resource-agents is not installed"
+	[ -x /usr/lib/ocf/resource.d/heartbeat/Filesystem ] || skip_all "resource-agents is not installed"
 	cluster_enter "$@"
 }
 

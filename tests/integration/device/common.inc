@@ -22,11 +22,6 @@ tap_count=0
 tap_failed=0
 unset tmp # with "set -u", a script that creates no directory fails instead of writing to /
 
-skip_all() {
-	echo "1..0 # SKIP $*"
-	exit 0
-}
-
 plan() { echo "1..$1"; }
 
 result() {	# 0|1 NAME

@@ -18,10 +18,10 @@ build=$(readlink -f "${BUILD:-$top/build}")
 given=$top/qdiskd/packages/metrics
 port=9100
 for program in prometheus promtool jq socat; do
-	command -v $program > /dev/null || { echo "1..0 # SKIP $program is not installed"; exit 0; }
+	command -v $program > /dev/null || skip_all "$program is not installed"
 done
 [ -n "${METRICS_APART:-}" ] || {
-	unshare --net true 2> /dev/null || { echo "1..0 # SKIP needs a network of its own"; exit 0; }
+	unshare --net true 2> /dev/null || skip_all "needs a network of its own"
 	METRICS_APART=1 exec unshare --net --pid --fork --mount-proc --kill-child \
 		"$here/../../lib/rig/no-sysrq.sh" "$0" # all processes end with the PID namespace
 }

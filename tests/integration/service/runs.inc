@@ -28,7 +28,7 @@ runs_prepare() {
 	local tool
 	privileges_needed
 	for tool in pacemakerd fence_ipmilan ipmi_sim ipmitool busybox nft; do
-		command -v $tool > /dev/null || { echo "1..0 # SKIP $tool is not installed"; exit 0; }
+		command -v $tool > /dev/null || skip_all "$tool is not installed"
 	done
 	results=${SERVICE_RESULTS:-$(mktemp -d)}
 	[ -n "${SERVICE_RESULTS:-}" ] || trap results_dispose EXIT

@@ -16,7 +16,7 @@
 . "$RIG_DIR/../../integration/transient_faults/cost.inc"
 # shellcheck source=tests/integration/transient_faults/disturb.inc
 . "$RIG_DIR/../../integration/transient_faults/disturb.inc"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 export RIG_LIMIT=${RIG_LIMIT:-580}
 if [ -n "${RIG_LONG:-}" ]; then
 	RIG_LIMIT=14400

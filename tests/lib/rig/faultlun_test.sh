@@ -15,7 +15,7 @@ if [ "${1:-}" = victim ]; then
 	node_exec 1 "$RIG_BIN/lunprobe" /dev/qlun read 0 4096 60000
 	exit 1
 fi
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 rig_enter "$@"
 set -u
 

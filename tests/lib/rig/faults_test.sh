@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../../integration/cluster/cluster.sh"
 # shellcheck source=tests/lib/rig/faults.sh
 . "$RIG_DIR/faults.sh"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 
 # node_pids NODE: print the host's pids of all processes in the node, however they were started.

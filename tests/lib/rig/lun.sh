@@ -66,7 +66,7 @@ lun_start_plain() {
 # appears as /dev/DEVICE in the nodes.
 lun_start_faulty() {
 	local n=0 loop at=$RIG_ST/$1
-	[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+	[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 	mkdir "$at.mnt"
 	rig_spawn "$RIG_BIN/faultlun" "$at.img" "$at.mnt" "$at.sock" "$RIG_N" "$CONF_sector" "$at.loops"
 	await 30 test -e "$at.loops" || { cat "$RIG_ST/rig.out"; echo "Bail out! no faulty LUN"; exit 99; }

@@ -19,7 +19,7 @@
 pacemaker_needed() {
 	local tool
 	for tool in pacemakerd crm_mon cibadmin "$@"; do
-		command -v "$tool" > /dev/null || rig_skip "$tool is not installed"
+		command -v "$tool" > /dev/null || skip_all "$tool is not installed"
 	done
 }
 

@@ -8,9 +8,13 @@ NEEDS_PRIVILEGES="needs privileges"
 
 is_privileged() { [ "$(id -u)" = 0 ] && [ -z "${TESTS_UNPRIVILEGED:-}" ]; }
 
-# privileges_needed: without privileges, skip the whole script.
-privileges_needed() {
-	! is_privileged || return 0
-	echo "1..0 # SKIP $NEEDS_PRIVILEGES"
+# skip_all REASON...: skip the whole script. With TESTS_STRICT=1, the exit status reports a failure,
+# because the longest suites run without tests/lib/tools/run.
+skip_all() {
+	echo "1..0 # SKIP $*"
+	[ -z "${TESTS_STRICT:-}" ] || exit 1
 	exit 0
 }
+
+# privileges_needed: without privileges, skip the whole script.
+privileges_needed() { is_privileged || skip_all "$NEEDS_PRIVILEGES"; }

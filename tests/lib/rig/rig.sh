@@ -95,12 +95,6 @@ mark() { echo "$(rig_now) $*" >> "$RIG_ST/events"; }
 
 # --- starting and stopping the rig
 
-# Skip the whole script: print the reason in TAP format and exit.
-rig_skip() {
-	echo "1..0 # SKIP $*"
-	exit 0
-}
-
 # rig_enter "$@": run the calling script again in its own namespaces. The outer process waits for
 # the inner one and exits with its status.
 rig_enter() {
@@ -111,7 +105,7 @@ rig_enter() {
 	fi
 	privileges_needed
 	for tool in corosync corosync-quorumtool socat tini setpriv unshare nsenter losetup ip; do
-		command -v $tool > /dev/null || rig_skip "$tool is not installed"
+		command -v $tool > /dev/null || skip_all "$tool is not installed"
 	done
 	for tool in $RIG_PROGRAMS; do
 		[ -x "$RIG_BIN/$tool" ] || { echo "Bail out! $RIG_BIN/$tool is not built"; exit 99; }

@@ -5,7 +5,7 @@
 # fakedog.c provides the device as /run/fakedog/watchdog inside the node and logs its events to
 # nN/fakedog.out. When the watchdog expires, the rig resets the node, as hardware would.
 
-watchdog_needed() { [ -c /dev/fuse ] || rig_skip "/dev/fuse is not there"; }
+watchdog_needed() { [ -c /dev/fuse ] || skip_all "/dev/fuse is not there"; }
 
 # watchdog_start NODE [OPTION...]: start the node's watchdog. The options are passed to fakedog.
 watchdog_start() {

@@ -120,4 +120,12 @@ check strict_run_fails_for_a_program_that_skips_each_test \
 	strictly counts "0 passed, 1 failed, 1 skipped" 'skip a "no jq"; tap_done'
 check strict_run_accepts_a_single_skip \
 	strictly counts "1 passed, 0 failed, 1 skipped" 'ok a; skip b "no jq"; tap_done'
+
+# skipped_suite_exits_with STATUS: start the service suite without the runner, as "make service" does.
+skipped_suite_exits_with() {
+	TESTS_UNPRIVILEGED="no sudo" "$here/../../integration/service/service.sh" > "$dir/output"
+	[ $? = "$1" ] && output_has '^1\.\.0 # SKIP'
+}
+check skipped_suite_succeeds_without_the_runner skipped_suite_exits_with 0
+check strict_run_fails_for_a_skipped_suite_without_the_runner strictly skipped_suite_exits_with 1
 tap_done

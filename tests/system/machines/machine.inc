@@ -264,7 +264,7 @@ machines_or_skip() {
 	[ "$(id -u)" = 0 ] || why="needs root"
 	[ -d "$debs" ] || why="no packages for $release, see tests/system/machines/build.sh"
 	[ $# = 0 ] || [ -n "$why" ] || root_add "$root" "$@" || why="packages cannot be installed: $root.$1/log"
-	[ -z "$why" ] || { echo "1..0 # SKIP $why"; exit 0; }
+	[ -z "$why" ] || skip_all "$why"
 }
 
 # sample_remove N: remove Debian's sample cluster from a machine that has no pcs.

@@ -7,7 +7,7 @@
 . "$(dirname "$0")/../../lib/rig/tap.sh"
 
 cd "$(dirname "$0")/../../.." || exit 1
-command -v rpmbuild rpm2cpio > /dev/null || { echo "1..0 # SKIP rpmbuild is not installed: tests/lib/tools/packages.sh --all"; exit 0; }
+command -v rpmbuild rpm2cpio > /dev/null || skip_all "rpmbuild is not installed: tests/lib/tools/packages.sh --all"
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 

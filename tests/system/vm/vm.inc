@@ -2,13 +2,12 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Runs virtual machines with the kernels and images that image.sh builds. Source it after tap.sh, from
 # the top of the source tree. $vm is the working directory.
-plan_skip() { echo "1..0 # SKIP $*"; exit 0; }
 
 # image tiny|debian: build this image with image.sh. Skips the test if a tool is missing.
 image() {
 	local program
 	for program in qemu-system-x86_64 cpio mmdebstrap; do
-		command -v $program > /dev/null || plan_skip "$program is not installed: tests/lib/tools/packages.sh --all"
+		command -v $program > /dev/null || skip_all "$program is not installed: tests/lib/tools/packages.sh --all"
 	done
 	tests/system/vm/image.sh "$1" > "$vm.log" 2>&1 || { tail -n 20 "$vm.log" | sed 's/^/# /'; exit 1; }
 }

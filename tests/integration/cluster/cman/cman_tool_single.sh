@@ -24,12 +24,6 @@ BARE_CLIENT=${BARE_CLIENT:-$tree/build/tests/cluster/model_probe}
 FENCE_NODE=${FENCE_NODE:-$tree/build/fence_node}
 LIBCMAN_DIR=${LIBCMAN_DIR:-$tree/build}
 
-skip()
-{
-	echo "1..0 # SKIP $*"
-	exit 0
-}
-
 own_folders()
 {
 	mount --make-rprivate /
@@ -76,7 +70,7 @@ if [ "${1:-}" != inside ]; then
 	# shellcheck source=tests/lib/rig/privileges.sh
 	. "$(dirname "$0")/../../../lib/rig/privileges.sh"
 	privileges_needed
-	command -v corosync >/dev/null || skip "needs corosync"
+	command -v corosync >/dev/null || skip_all "needs corosync"
 	work=$(mktemp -d "${TMPDIR:-/tmp}/cman_tool_single.XXXXXX") || exit 1
 	chmod 755 "$work" # some tests run as an unprivileged user
 	trap 'rm -rf "$work"' EXIT

@@ -6,7 +6,7 @@
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
-[ -x /usr/sbin/fence_dummy ] || rig_skip "fence-agents is not installed"
+[ -x /usr/sbin/fence_dummy ] || skip_all "fence-agents is not installed"
 
 # Install a fence agent that appends its input to /run/told, one line per call. With "do=fail" it
 # prints a password and fails.

@@ -14,9 +14,8 @@ export CS_PROBE
 # shellcheck source=tests/lib/rig/tap.sh
 . "$DIR/../../../lib/rig/tap.sh"
 
-plan_skip() { echo "1..0 # SKIP $*"; exit 0; }
-[ "$(id -u)" = 0 ] || plan_skip "needs root for namespaces"
-command -v corosync > /dev/null || plan_skip "corosync is not installed"
+[ "$(id -u)" = 0 ] || skip_all "needs root for namespaces"
+command -v corosync > /dev/null || skip_all "corosync is not installed"
 [ -x "$CS_PROBE" ] || { echo "Bail out! no $CS_PROBE"; exit 1; }
 no_sysrq=$DIR/../../../lib/rig/no-sysrq.sh
 if [ -z "${CS_ADAPTER_INSIDE:-}" ]; then

@@ -6,7 +6,7 @@
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
-command -v strace > /dev/null || rig_skip "strace is not installed"
+command -v strace > /dev/null || skip_all "strace is not installed"
 
 # corosync_slow_down NODE: for four seconds, delay each packet that the node's corosync sends by four
 # intervals.

@@ -5,7 +5,7 @@
 # log and runs them. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 
 all_agree() { two_agree; }

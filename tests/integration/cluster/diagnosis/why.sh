@@ -7,8 +7,8 @@
 # shellcheck source=tests/integration/service/truth.inc
 . "$(dirname "$0")/../../service/truth.inc"
 JOURNALD=/lib/systemd/systemd-journald
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
-[ -x $JOURNALD ] || rig_skip "systemd-journald is not installed"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
+[ -x $JOURNALD ] || skip_all "systemd-journald is not installed"
 RIG_PROGRAMS+=" pulse"
 cluster_enter "$@"
 

@@ -5,7 +5,7 @@
 # power controller is broken, a node that dies must have self-fenced. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 
 # A read error in the first cycle must not cause a reboot, because the I/O timeout has only just

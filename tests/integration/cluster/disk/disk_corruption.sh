@@ -5,7 +5,7 @@
 # are healthy. Bad data must never cause a split brain or get a node declared dead. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 
 with_path_fault() {	# SECONDS PATHS MODE...

@@ -5,7 +5,7 @@
 # observe the protocol's timeouts. Every scenario also checks for a split brain. Needs FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 
 # loses_its_path NODE MODE...: break the node's path. The node must be fenced once, and the others

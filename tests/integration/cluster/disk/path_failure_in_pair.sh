@@ -5,7 +5,7 @@
 # FUSE.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 
 master_whose_path_hangs_is_fenced_and_peer_stays_quorate() {

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
 for tool in fence_dummy fence_scsi fence_heuristics_ping; do
-	command -v $tool > /dev/null || rig_skip "$tool is not installed"
+	command -v $tool > /dev/null || skip_all "$tool is not installed"
 done
 
 export QDISK_FENCE_TEST_S=240 # instead of an hour; storage access is then checked every 2 s

@@ -9,7 +9,7 @@
 . "$RIG_DIR/bmc.sh"
 cluster_enter "$@"
 for tool in fence_ipmilan ipmitool ipmi_sim; do
-	command -v $tool > /dev/null || rig_skip "$tool is not installed"
+	command -v $tool > /dev/null || skip_all "$tool is not installed"
 done
 
 export QDISK_FENCE_TEST_S=60 # monitor each fence device every minute instead of every hour

@@ -12,7 +12,7 @@
 
 cluster_enter "$@"
 for tool in pacemakerd stonith_admin; do
-	command -v $tool > /dev/null || rig_skip "$tool is not installed"
+	command -v $tool > /dev/null || skip_all "$tool is not installed"
 done
 
 # boot DEVICE: boot both nodes with the current settings, configure Pacemaker with this fence

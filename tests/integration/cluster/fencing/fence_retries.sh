@@ -9,7 +9,7 @@
 . "$RIG_DIR/bmc.sh"
 cluster_enter "$@"
 for tool in fence_apc fence_ipmilan ipmitool ipmi_sim; do
-	command -v $tool > /dev/null || rig_skip "$tool is not installed"
+	command -v $tool > /dev/null || skip_all "$tool is not installed"
 done
 
 # Test every 36 s instead of every hour. The pauses between retries are then 3, 6 and 12 seconds.

@@ -5,7 +5,7 @@
 # shellcheck source=tests/lib/rig/rig.sh
 . "$(dirname "$0")/../../../lib/rig/rig.sh"
 privileges_needed
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 output=$(mktemp) || exit 99
 trap 'rm -f "$output"' EXIT
 

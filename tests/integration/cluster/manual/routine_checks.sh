@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/integration/cluster/page.inc
 . "$(dirname "$0")/../page.inc"
-[ -c /dev/fuse ] || rig_skip "no /dev/fuse"
+[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 cluster_enter "$@"
 heuristics=$(cd "$(dirname "$0")/../../../../heuristics" && pwd)
 storage() { page_follow 1 qdisk-storage.7 "$1"; }
