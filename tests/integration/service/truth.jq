@@ -22,9 +22,11 @@ def delay_ms:
 	elif .cause == "partition" or (.cause == "unknown" and any($causes[]; .cause == "disk-outage")) then 20000
 	else 0 end;
 
-# An unrecorded request to fence a node takes effect only when the node dies.
+# An unrecorded request to fence a node takes effect only when the node dies. The rig records a death
+# only after the kernel has ended all of the node's processes, which may take another half second.
 def is_time_of_death:
-	. as $c | .cause == "unknown" and any(observed(.nodes[]); .state == "down" and (.from_ms - $c.at_ms | fabs) <= $slack);
+	. as $c | .cause == "unknown" and any(observed(.nodes[]);
+		.state == "down" and $c.at_ms >= .from_ms - 500 - $slack and $c.at_ms <= .from_ms + $slack);
 
 def wrong_causes:
 	($t.faults[] | select(.required) | . as $f | select(any($causes[]; fits($f)) | not)
