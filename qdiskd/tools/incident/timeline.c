@@ -432,7 +432,13 @@ static bool has_timed_out(const struct timeline *s, uint32_t id)
 	const uint64_t due_ms = n->current.at_ms + n->heartbeat_timeout_ms;
 
 	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
-		if (e->data.node == id && e->at_ms > due_ms && event_is(e, EVENT_NODE_TIMED_OUT))
+		if (e->data.node != id)
+			continue;
+		if (event_is(e, EVENT_NODE_TIMED_OUT) && e->at_ms > due_ms)
+			return true;
+
+		/* A node that has left the membership can be declared dead before it times out. */
+		if (event_is(e, EVENT_NODE_DEAD) && e->at_ms / 1000 > n->current.at_ms / 1000)
 			return true;
 	}
 	return due_ms + SAME_MS < s->now_ms;

@@ -852,6 +852,51 @@ TEST(node_that_is_fenced_for_having_left_belongs_to_the_partition, pair)
 	assert_causes(1, "partition");
 }
 
+/* The next event of n1 shows that n2 has left again. The administrator asks at second 20000. */
+static void n2_leaves_after_a_rejoin(void)
+{
+	pair();
+	timeline.node[1].heartbeat_timeout_ms = 6400;
+	membership(19964, 1, 1, true);
+	membership(19964, 2, 2, false);
+	membership(19989, 1, 3, true);
+	membership(19989, 2, 3, true);
+	heartbeats_until(19992, 2);
+	state[0].members = 1;
+}
+
+TEST(fencing_after_a_rejoin_belongs_to_the_partition_at_once, n2_leaves_after_a_rejoin)
+{
+	put(19998.3, 1, "node-dead", 2)->age_ms = 6300;
+	membership(19998.5, 1, 1, true);
+	put(19999, 1, "node-fenced", 2);
+	assert_causes(1, "partition");
+}
+
+TEST(fencing_belongs_to_the_partition_if_the_membership_is_logged_first, n2_leaves_after_a_rejoin)
+{
+	membership(19998.2, 1, 1, true);
+	put(19998.3, 1, "node-dead", 2)->age_ms = 6300;
+	put(19999, 1, "node-fenced", 2);
+	assert_causes(1, "partition");
+}
+
+TEST(stall_after_a_rejoin_is_a_new_incident, n2_leaves_after_a_rejoin)
+{
+	put(19998.3, 1, "node-dead", 2)->age_ms = 6300;
+	put(19999, 2, "stalled", 2)->age_ms = 7000;
+	assert_causes(3, "partition, stall");
+}
+
+TEST(heartbeats_have_not_ended_if_they_resumed_after_a_declared_death, pair)
+{
+	put(19999.5, 1, "node-dead", 2)->age_ms = 6300;
+	heartbeats_until(19999, 2); /* the cycle history has whole seconds */
+	timeline_finish(&timeline, ms(20000), 1);
+	for (uint32_t n = 0; n < timeline.count; n++)
+		assert_false(event_is(&events[n], EVENT_LAST_HEARTBEAT));
+}
+
 /* The master has fenced n3, but dies before the others learn of that. Its successor fences again. */
 TEST(repeated_fencing_is_not_dated_as_a_new_loss, trio)
 {
