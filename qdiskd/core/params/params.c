@@ -382,16 +382,32 @@ static uint32_t score_stable_ms(const struct qd_config *c, const struct qd_param
 	return larger(10 * p->timings.interval_ms, lag_ms + 2 * p->timings.interval_ms);
 }
 
+/* Return the least default timeout of a heuristic. CMAN allowed interval * (tko - 1), and derived
+ * both from the token timeout unless cluster.conf set them. A derived timeout is limited, because a
+ * heuristic that hangs must be down in time to decide a network partition. */
+static uint32_t heuristic_timeout_ms(const struct resolver *l)
+{
+	const struct qd_params *p = l->params;
+	const struct timing_settings cman_defaults = { .interval_ms = 1000, .tko = QD_UNSET };
+	const struct qd_timings cman =
+		timings_from_settings(&cman_defaults, p->token_ms, p->consensus_ms);
+	const uint32_t cman_ms = cman.interval_ms * (cman.tko - 1);
+	const uint32_t limit_ms = (p->token_ms + p->consensus_ms) / 2;
+
+	if (!l->config->corosync_conf_only && timings_are_explicit(&l->settings))
+		return p->timings.interval_ms * (p->timings.tko - 1);
+	return cman_ms < limit_ms ? cman_ms : limit_ms;
+}
+
 static void resolve_timeouts(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
-	const bool like_cman = !c->corosync_conf_only && timings_are_explicit(&l->settings);
 
 	p->eviction_timeout_ms = eviction_timeout_ms(l);
 	p->path_timeout_ms = path_timeout_ms(l);
 	p->lease_ms = QD_LEASE_MS;
-	p->heuristic_timeout_ms = like_cman ? p->timings.interval_ms * (p->timings.tko - 1) : 0;
+	p->heuristic_timeout_ms = heuristic_timeout_ms(l);
 	p->score_stable_ms = score_stable_ms(c, p);
 	for (uint32_t i = 0; i < c->heuristic_count; i++)
 		check_heuristic_times(l, &c->heuristic[i],

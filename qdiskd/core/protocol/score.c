@@ -10,8 +10,8 @@
 /* The upper limit of the default interval. Running a heuristic less often saves nothing. */
 #define INTERVAL_MAX_MS 2000u
 
-/* A short consensus timeout does not reduce the default interval below this, because the interval
- * may also be the time within which the program must finish. */
+/* A short consensus timeout does not reduce the default interval below this, because a failed
+ * run counts once for each interval that it took. */
 #define INTERVAL_SHORT_CONSENSUS_MS 500u
 
 /* Return the longest interval that lets a heuristic decide a network partition. Corosync forms the

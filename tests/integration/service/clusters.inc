@@ -146,11 +146,12 @@ guide_resources() {
 		"</rule></rsc_location>"
 }
 
+guide_totem() { echo "token='$CONF_TOKEN_MS' consensus='$CONF_CONSENSUS_MS'"; }
+
 cluster_conf_print() {	# QUORUMD_ELEMENT
 	local n
 	echo '<cluster name="rig" config_version="1">'
-	echo "<totem token='$CONF_TOKEN_MS' consensus='$CONF_CONSENSUS_MS'" \
-		"keyfile='/etc/corosync/authkey'/>"
+	echo "<totem $(guide_totem) keyfile='/etc/corosync/authkey'/>"
 	[ "$TRANSPORT" = knet ] || echo "<cman transport='$TRANSPORT'/>"
 	echo '<clusternodes>'
 	for n in $(all_nodes); do

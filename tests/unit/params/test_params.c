@@ -234,25 +234,40 @@ TEST(heuristic_slower_than_a_membership_change_is_a_warning, three)
 	assert_finding(QD_SEV_WARNING, "heuristic p", "6800 ms", "6600", "quorate first");
 }
 
-TEST(timings_in_cluster_conf_extend_the_heuristic_timeout_and_the_settling_time, three)
+static void assert_heuristic_timeout(uint32_t token_ms, uint32_t consensus_ms, uint32_t timeout_ms)
+{
+	cs_config.token_ms = token_ms;
+	cs_config.consensus_ms = consensus_ms;
+	(void)check();
+	is(params.heuristic_timeout_ms, timeout_ms);
+}
+
+TEST(heuristic_timeout_follows_the_token_up_to_half_of_a_membership_change, two)
+{
+	for (int i = 0; i < 2; i++) {
+		config.corosync_conf_only = i;
+		assert_heuristic_timeout(1500, 1800, 1650);
+		assert_heuristic_timeout(3000, 600, 1800);
+		assert_heuristic_timeout(3000, 3600, 3000);
+		assert_heuristic_timeout(10000, 2000, 3000);
+		assert_heuristic_timeout(11000, 2000, 4000);
+		assert_heuristic_timeout(21000, 2000, 9000);
+	}
+}
+
+TEST(only_timings_in_cluster_conf_determine_the_heuristic_timeout, three)
 {
 	config.heuristic_count = 1;
 	config.heuristic[0] =
 		(struct qd_heuristic){ .program = "p", .score = 1, .interval_ms = 500 };
-	assert_accepted();
-	is(params.heuristic_timeout_ms, 0);
-	is(params.score_stable_ms, 2000);
-
 	config.interval_ms = 200;
 	config.tko = 10;
-	(void)qd_params_resolve(&config, &cs_config, &params, &findings);
-	is(params.heuristic_timeout_ms, 1800);
+	assert_heuristic_timeout(3000, 3600, 1800);
 	is(params.score_stable_ms, 500 + 1800 + 2 * 200);
 
 	config.corosync_conf_only = true;
-	(void)qd_params_resolve(&config, &cs_config, &params, &findings);
-	is(params.heuristic_timeout_ms, 0);
-	is(params.score_stable_ms, 2000);
+	assert_heuristic_timeout(3000, 3600, 3000);
+	is(params.score_stable_ms, 500 + 3000 + 2 * 200);
 }
 
 TEST(slowest_heuristic_determines_the_settling_time, three)
