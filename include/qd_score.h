@@ -39,7 +39,7 @@ struct qd_score {
  *
  *   QD_HEUR_SAME      there is nothing new to report
  *   QD_HEUR_UP        the heuristic has come up
- *   QD_HEUR_DOWN      the heuristic has gone down
+ *   QD_HEUR_DOWN      the heuristic has gone down, or has failed tko times without having been up
  *   QD_HEUR_MISSED    the run failed, but there have been fewer than tko consecutive failures
  *   QD_HEUR_UNPROVEN  the heuristic has failed tko times but stays up; see qd_score_ended()
  */

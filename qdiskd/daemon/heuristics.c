@@ -3,7 +3,6 @@
 #include "heuristics.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 #include <syslog.h>
 
@@ -14,6 +13,28 @@
 
 /* The text that precedes the heuristic's command in the message of an event. */
 #define BEFORE_COMMAND "Heuristic: '"
+
+/* Append why a run has failed. The text for a timeout is CMAN's. */
+static void add_reason(char *text, size_t size, const struct qd_heuristic_state *h,
+		       const struct runner_result *r)
+{
+	switch (r->end) {
+	case RUNNER_EXITED:
+		qd_text_add(text, size, " - Exit status %d", r->code);
+		break;
+	case RUNNER_SIGNALED:
+		qd_text_add(text, size, " - Killed by signal %d", r->code);
+		break;
+	case RUNNER_TIMED_OUT:
+		qd_text_add(text, size, " - Exceeded timeout of %g seconds",
+			    h->timeout_ms / 1000.0);
+		break;
+	case RUNNER_LOST:
+		qd_text_add(text, size, " - Could not be run: %s",
+			    strerror(r->code ? r->code : ECHILD));
+		break;
+	}
+}
 
 static void on_heuristic(void *arg, const struct runner_result *r)
 {
@@ -29,33 +50,31 @@ static void on_heuristic(void *arg, const struct runner_result *r)
 		.command_offset = sizeof(BEFORE_COMMAND) - 1,
 		.command_length = (uint8_t)strnlen(program, UINT8_MAX),
 	};
-	char text[QD_PROGRAM_LEN + 80];
+	char text[QD_PROGRAM_LEN + 200] = "";
 
+	qd_text_add(text, sizeof(text), BEFORE_COMMAND "%s'", program);
 	switch (qd_score_ended(&d->score, r->slot, end, daemon_now_ms())) {
 	case QD_HEUR_SAME:
 		break;
 	case QD_HEUR_UP:
-		(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' UP", program);
+		qd_text_add(text, sizeof(text), " UP");
 		events_report(d, LOG_INFO, "heuristic-up", d->params.node_id, text, detail);
 		break;
 	case QD_HEUR_DOWN:
-		if (end == QD_RUN_OVERDUE)
-			(void)snprintf(text, sizeof(text),
-				       BEFORE_COMMAND "%s' DOWN - Exceeded timeout of %u seconds",
-				       program, (h->timeout_ms + 999) / 1000);
-		else
-			(void)snprintf(text, sizeof(text), BEFORE_COMMAND "%s' DOWN (%u/%u)",
-				       program, h->misses, h->tko);
+		qd_text_add(text, sizeof(text), " DOWN");
+		if (end != QD_RUN_OVERDUE)
+			qd_text_add(text, sizeof(text), " (%u/%u)", h->misses, h->tko);
+		add_reason(text, sizeof(text), h, r);
 		events_report(d, LOG_WARNING, "heuristic-down", d->params.node_id, text, detail);
 		break;
 	case QD_HEUR_UNPROVEN:
-		log_line(LOG_ERR,
-			 "Heuristic: '%s' has never succeeded and is ignored until it does; "
-			 "run the command manually to find out why",
-			 program);
+		qd_text_add(text, sizeof(text),
+			    " has never succeeded and is ignored until it does");
+		add_reason(text, sizeof(text), h, r);
+		log_line(LOG_ERR, "%s; run the command manually to find out why", text);
 		break;
 	case QD_HEUR_MISSED:
-		log_line(LOG_DEBUG, "Heuristic: '%s' missed (%u/%u)", program, h->misses, h->tko);
+		log_line(LOG_DEBUG, "%s missed (%u/%u)", text, h->misses, h->tko);
 		break;
 	}
 }
@@ -68,14 +87,14 @@ static void heuristic_start(struct daemon *d, uint32_t index, uint64_t now_ms)
 		.done = on_heuristic,
 		.arg = d,
 	};
-	int rc = runner_start(&d->runner, index, &c, now_ms);
+	const int rc = runner_start(&d->runner, index, &c, now_ms);
+	/* With EBUSY, the previous run has been killed, but still hangs in the kernel. */
+	const struct runner_result failure = { .slot = index,
+					       .end = rc == -EBUSY ? RUNNER_TIMED_OUT : RUNNER_LOST,
+					       .code = -rc };
 
-	if (rc >= 0)
-		return;
-	if (rc != -EBUSY) /* EBUSY: the previous run has been killed but has not exited */
-		log_line(LOG_ERR, "Heuristic: '%s' could not be started: %s", c.shell,
-			 strerror(-rc));
-	(void)qd_score_ended(&d->score, index, QD_RUN_FAILED, now_ms);
+	if (rc < 0)
+		on_heuristic(d, &failure);
 }
 
 void heuristics_replace(struct daemon *d, const struct qd_config *next)

@@ -171,7 +171,7 @@ enum qd_heuristic_change qd_score_ended(struct qd_score *score, unsigned index,
 	if (h->up && !h->proven)
 		return was_below_tko ? QD_HEUR_UNPROVEN : QD_HEUR_SAME;
 	h->up = false;
-	return was_up ? QD_HEUR_DOWN : QD_HEUR_SAME;
+	return was_up || was_below_tko ? QD_HEUR_DOWN : QD_HEUR_SAME;
 }
 
 void qd_score_sum(const struct qd_score *score, uint32_t *ret_score, uint32_t *ret_max)

@@ -497,9 +497,11 @@ static void find_heuristics(struct problem_search *f)
 {
 	for (uint32_t i = 0; i < f->s->heuristic_count && i < QD_HEURISTICS_MAX; i++) {
 		if (!f->s->heuristic[i].up || f->s->heuristic[i].misses > f->s->heuristic[i].tko)
-			add_problem(f, WARNING, "run the command manually to see why it fails",
-				    "a heuristic is failing on this node: %.120s",
-				    f->s->heuristic[i].program);
+			add_problem(
+				f, WARNING,
+				"read the reason in 'journalctl -u qdiskd', and run the command manually",
+				"a heuristic is failing on this node: %.120s",
+				f->s->heuristic[i].program);
 	}
 }
 

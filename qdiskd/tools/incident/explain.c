@@ -577,11 +577,9 @@ static void advise(const struct incident *i, const struct cause *c, char *text)
 			    names);
 		break;
 	case CAUSE_HEURISTIC:
-		if (c->event->data.detail.reason == QD_HEURISTIC_TIMED_OUT)
-			ADD(text, " Compare the heuristic's run time on %s with its timeout.",
-			    names);
-		else
-			ADD(text, " Run the heuristic on %s to find out why it failed.", names);
+		ADD(text, " Run the heuristic on %s to find out why it %s.", names,
+		    c->event->data.detail.reason == QD_HEURISTIC_TIMED_OUT ? "fails or is slow"
+									   : "failed");
 		break;
 	case CAUSE_STALL:
 		ADD(text, " Check whether %s was paused or overloaded.", names);

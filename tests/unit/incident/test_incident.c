@@ -1119,7 +1119,7 @@ TEST(slow_heuristic_is_reported_as_timed_out, pair)
 	put(100, 2, "heuristic-down", 2)->reason = QD_HEURISTIC_TIMED_OUT;
 	assert_causes(3, "heuristic");
 	has(text, "timed out on n2");
-	lacks(text, "Run the heuristic");
+	has(text, "Run the heuristic on n2 to find out why it fails or is slow");
 }
 
 /* Pacemaker stops corosync on a node that has booted before its fencing was acknowledged. */

@@ -53,7 +53,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"remedy\":\"bring n2 back into the cluster; 'qdisk-tool why' shows what happened\"},"
 		"{\"level\":\"warning\",\"name\":\"heuristic\","
 		"\"text\":\"a heuristic is failing on this node: false\","
-		"\"remedy\":\"run the command manually to see why it fails\"}],"
+		"\"remedy\":\"read the reason in 'journalctl -u qdiskd', and run the command manually\"}],"
 		"\"vote\":{\"state\":\"cast\",\"votes\":2,\"reason\":\"in-quorate-set\","
 		"\"reason_text\":\"the master counts on me\","
 		"\"expired\":false,\"master_wins\":false},\"voting_mark\":{\"voting\":true,"
