@@ -47,20 +47,35 @@ static struct qd_timings candidate_timings(const struct resolver *l, const struc
 	return timings_from_settings(&c->settings, c->token_ms, c->consensus_ms);
 }
 
-/* Change the token timeout, and the consensus timeout with it. A cluster.conf gets the values too
- * if it sets the token, or if corosync.conf can be generated from it. */
+/* Adapt the consensus timeout to the candidate's token timeout. It adds to every failover, so a
+ * value that the administrator has chosen stays unless it is too short; see resolve_totem(). Any
+ * other value becomes the default of the file that defines the nodes. */
+static void candidate_set_consensus(const struct resolver *l, struct proposal *c)
+{
+	const struct qd_params *p = l->params;
+	const bool like_cman = !l->config->corosync_conf_only && l->config->node_count;
+	const bool chosen = like_cman ? c->settings.consensus_ms != QD_UNSET
+				      : p->consensus_ms != qd_default_consensus_ms(p->token_ms);
+
+	if (chosen && (p->node_count <= 2 || c->consensus_ms >= c->token_ms))
+		return;
+	c->settings.consensus_ms = QD_UNSET;
+	c->consensus_ms = like_cman ? qd_cman_consensus_ms(c->token_ms, p->node_count)
+				    : qd_default_consensus_ms(c->token_ms);
+}
+
+/* Change the token timeout. A cluster.conf gets the value too if it sets the token, or if
+ * corosync.conf can be generated from it. */
 static void candidate_set_token(const struct resolver *l, struct proposal *c, uint32_t token_ms)
 {
 	if (token_ms == c->token_ms)
 		return;
 	c->token_ms = token_ms;
-	c->consensus_ms = qd_default_consensus_ms(token_ms);
+	candidate_set_consensus(l, c);
 	if (l->config->corosync_conf_only)
 		return;
-	if (l->config->node_count || c->settings.token_ms != QD_UNSET) {
+	if (l->config->node_count || c->settings.token_ms != QD_UNSET)
 		c->settings.token_ms = c->token_ms;
-		c->settings.consensus_ms = c->consensus_ms;
-	}
 }
 
 /* Derive the values that depend on the candidate's timings and token timeout. */
@@ -207,8 +222,9 @@ void proposal_describe(const struct resolver *l, const struct proposal *p,
 		change_add(&list, "totem.", "token", p->token_ms, "");
 		if (l->params->node_count > 2) /* otherwise corosync would add to the token */
 			change_add(&list, "totem.", "token_coefficient", 0, "");
-		change_add(&list, "totem.", "consensus", p->consensus_ms, "");
 	}
+	if (p->consensus_ms != l->params->consensus_ms)
+		change_add(&list, "totem.", "consensus", p->consensus_ms, "");
 	change_add(&list, "quorum.device.", "timeout", p->device_timeout_ms, "");
 	change_add(&list, "quorum.device.", "sync_timeout", p->sync_timeout_ms, "");
 }

@@ -79,6 +79,23 @@ TEST(interval_of_one_second_yields_one_set_of_values, three)
 	assert_string_equal(findings.timing_summary, "");
 }
 
+/* Have the classic timings rejected with CMAN's default token, before corosync runs. */
+static void classic_timings_are_rejected(void)
+{
+	cs_config.known = false;
+	config.interval_ms = 1000;
+	config.tko = 10;
+	assert_rejected(INTRODUCTION, "<totem> token=\"18000\"");
+}
+
+CASE(longer_token_keeps_the_short_consensus_of_a_pair, two, classic_timings_are_rejected(),
+     lacks(proposal(), "consensus"), proposal_apply(), assert_accepted(),
+     is(params.consensus_ms, 2000))
+CASE(longer_token_keeps_a_chosen_consensus, two, config.totem.consensus = 4800,
+     classic_timings_are_rejected(), lacks(proposal(), "consensus"))
+CASE(longer_token_removes_a_consensus_that_becomes_too_short, three, config.totem.consensus = 12000,
+     classic_timings_are_rejected(), has(proposal(), "remove <totem> consensus"))
+
 TEST(longer_token_is_not_advised_if_sbd_rules_it_out, two)
 {
 	config.interval_ms = 1000;
