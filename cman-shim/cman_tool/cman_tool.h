@@ -66,6 +66,7 @@ struct cman_tool_options {
 	bool no_realtime;			/* -P */
 	enum cman_tool_check check;		/* -D */
 	bool reload;				/* -r */
+	bool local_only;			/* -S */
 	bool wait, wait_quorate;		/* -w, -q */
 	int timeout_s;				/* -t */
 	bool leave_removed, leave_forced;	/* "remove" and "force" after `leave` */
@@ -130,7 +131,10 @@ const char *cman_tool_error_text(int error);
 
 /* ---- messages.c: messages on stderr ---- */
 
-/** Print "<program>: <text>" and a newline on stderr. Return 1, the exit code for errors. */
+/** Print "<program>: <text>" and a newline on stderr. */
+__attribute__((format(printf, 1, 2))) void cman_tool_note(const char *format, ...);
+
+/** Print an error, as cman_tool_note() does. Return 1, the exit code for errors. */
 __attribute__((format(printf, 1, 2))) int cman_tool_fail(const char *format, ...);
 
 /** Print "<program>: <what>: " and CMAN's message for the current errno. Return 1. */

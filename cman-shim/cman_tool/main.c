@@ -36,11 +36,12 @@ static void print_usage(void)
 		   "  -p PORT   join: set corosync's port\n"
 		   "  -q        join, wait: wait for quorum\n"
 		   "  -r        version: reload the configuration\n"
+		   "  -S        version: omit the reminder that -r changes only this node\n"
 		   "  -t SECS   join, leave, wait: time out with exit status 2\n"
 		   "  -v VOTES  join, votes: set the node's votes\n"
 		   "  -w        join, leave: wait for completion\n"
 		   "  -X        not supported: cluster.conf is required\n"
-		   "  -A, -C LOADER, -m ADDRESS, -o NAME, -S\n"
+		   "  -A, -C LOADER, -m ADDRESS, -o NAME\n"
 		   "            ignored; accepted for compatibility with CMAN\n"
 		   "  -h        show this help\n"
 		   "  -V        show the version");

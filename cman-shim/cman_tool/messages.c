@@ -6,15 +6,29 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
+__attribute__((format(printf, 1, 0))) static void message_print(const char *format, va_list args)
+{
+	(void)fprintf(stderr, "%s: ", program_invocation_name);
+	(void)vfprintf(stderr, format, args);
+	(void)fputc('\n', stderr);
+}
+
+void cman_tool_note(const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	message_print(format, args);
+	va_end(args);
+}
+
 int cman_tool_fail(const char *format, ...)
 {
 	va_list args;
 
-	(void)fprintf(stderr, "%s: ", program_invocation_name);
 	va_start(args, format);
-	(void)vfprintf(stderr, format, args);
+	message_print(format, args);
 	va_end(args);
-	(void)fputc('\n', stderr);
 	return EXIT_FAILURE;
 }
 

@@ -101,9 +101,9 @@ static bool set_reload(struct cman_tool_options *o)
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /*
- * Store the value of an option. Return false after printing an error. Three options are accepted
- * but have no effect: -A (openais) and -S (ccs_sync) concern programs that no longer exist, and -o
- * had no effect in CMAN either.
+ * Store the value of an option. Return false after printing an error. Two options are accepted
+ * but have no effect: -A (openais) concerns a program that no longer exists, and -o had no effect in
+ * CMAN either.
  */
 static bool set_value(struct cman_tool_options *o, int letter)
 {
@@ -125,7 +125,8 @@ static bool set_value(struct cman_tool_options *o, int letter)
 		int letter;
 		bool *value;
 	} flags[] = { { 'a', &o->addresses },	{ '2', &o->two_node }, { 'X', &o->no_config },
-		      { 'P', &o->no_realtime }, { 'w', &o->wait },     { 'q', &o->wait_quorate } };
+		      { 'P', &o->no_realtime }, { 'w', &o->wait },     { 'q', &o->wait_quorate },
+		      { 'S', &o->local_only } };
 	static const struct {
 		int letter;
 		bool (*set)(struct cman_tool_options *o);

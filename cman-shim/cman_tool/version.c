@@ -228,8 +228,14 @@ static int reload(cman_handle_t handle, const struct cman_tool_options *o,
 		return reload_without_cluster_conf(handle, o, running);
 	if (!check(handle, o, running, &conf) || !cman_tool_conf_install(o, &conf))
 		return EXIT_FAILURE;
-	if (reload_corosync(handle, *running) && update_qdiskd(handle, o, &conf))
+	if (reload_corosync(handle, *running) && update_qdiskd(handle, o, &conf)) {
+		/* Without -S, CMAN's command distributed the file. */
+		if (!o->local_only)
+			cman_tool_note(
+				"only this node has been changed; unless you have done so, copy %s to the other nodes, and run 'cman_tool version -r' on each",
+				conf.file);
 		return confirm(handle, conf_is_in_effect, &conf);
+	}
 
 	/* Only a running daemon can find some mistakes. */
 	cman_tool_conf_restore(&conf);

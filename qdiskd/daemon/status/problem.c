@@ -551,7 +551,8 @@ static void find_rejection(struct problem_search *f)
 	if (f->s->reject_reason[0])
 		add_problem(
 			f, WARNING,
-			"fix the errors that 'qdisk-tool check' reports, then run 'qdisk-tool reload'",
+			remedy_for_reload(f->s, "fix the errors that 'qdisk-tool check' reports")
+				.text,
 			"qdiskd rejected the new configuration and kept the old one: %.190s%s",
 			f->s->reject_reason, strlen(f->s->reject_reason) > 190 ? "[...]" : "");
 }
@@ -560,8 +561,8 @@ static void find_differences(struct problem_search *f)
 {
 	if (f->s->differs[0])
 		add_problem(f, WARNING,
-			    "copy the same configuration to all nodes, then run "
-			    "'qdisk-tool reload' on each",
+			    remedy_for_reload(f->s, "on each node, install the same configuration")
+				    .text,
 			    "the nodes are using different settings: %s", f->s->differs);
 }
 

@@ -119,6 +119,12 @@ struct remedy remedy_for_member(const struct status_snapshot *s, const struct st
 	return remedy_for_absence(ABSENCE_MEMBER, name);
 }
 
+struct remedy remedy_for_reload(const struct status_snapshot *s, const char *first_step)
+{
+	return remedy_of("%s, then run %s", first_step,
+			 s->file[0] ? STATUS_RELOAD_CLUSTER_CONF : "'qdisk-tool reload'");
+}
+
 struct remedy remedy_for_timeout(const struct status_snapshot *s, const struct status_node *node)
 {
 	const char *duration = s->maintenance_s ? "DURATION" : "30m";

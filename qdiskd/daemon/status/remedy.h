@@ -32,6 +32,9 @@ struct remedy remedy_for_votes(const struct status_snapshot *s, qd_mask working,
 /** Return what to do about a corosync member that is not active on the quorum disk. */
 struct remedy remedy_for_member(const struct status_snapshot *s, const struct status_node *node);
 
+/** Return `first_step`, followed by the command that loads this cluster's configuration. */
+struct remedy remedy_for_reload(const struct status_snapshot *s, const char *first_step);
+
 /** Return how to stop or postpone the timeout of `node`. */
 struct remedy remedy_for_timeout(const struct status_snapshot *s, const struct status_node *node);
 

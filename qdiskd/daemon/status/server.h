@@ -122,6 +122,10 @@ enum status_suspension {
 /** Return a static clause that can follow "because", or "" for STATUS_NOT_SUSPENDED. */
 const char *status_suspension_reason(enum status_suspension suspension);
 
+/** The command that loads a changed cluster.conf, for remedies. Only cman_tool updates corosync too. */
+#define STATUS_RELOAD_CLUSTER_CONF \
+	"'cman_tool version -r' (or 'qdisk-tool reload' if you do not use cman_tool)"
+
 /** The status of one heuristic. */
 struct status_heuristic {
 	char program[QD_PROGRAM_LEN]; /* the command line */

@@ -8,6 +8,8 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include "daemon/status/server.h"
+
 #define SHARED	   "/dev/shm"
 #define SHARED_MIB 32u /* corosync and qdiskd need 24 MiB to start, and Pacemaker needs some more */
 
@@ -67,7 +69,7 @@ static void files_check(json_object *r)
 			"qdiskd was upgraded, but the old version is still running");
 	if (*file == '/' && !*reply_string(r, "config_rejected") && stat(file, &st) == 0 &&
 	    st.st_mtime > reply_number(r, "daemon.read_s"))
-		problem_add(r, "old-configuration", "run 'qdisk-tool reload'",
+		problem_add(r, "old-configuration", "run " STATUS_RELOAD_CLUSTER_CONF,
 			    "%.100s has changed since qdiskd loaded it", file);
 }
 

@@ -74,7 +74,7 @@ CASE(replaced_program_is_reported, NULL, lacks(with_files(false, 0), "upgraded")
 
 CASE(changed_configuration_is_reported, NULL, lacks(with_files(false, INT64_MAX), "has changed"),
      has(with_files(false, -1),
-	 "  ! / has changed since qdiskd loaded it\n\033[0m    > run 'qdisk-tool reload'\n"))
+	 "  ! / has changed since qdiskd loaded it\n\033[0m    > run 'cman_tool version -r' (or"))
 
 TEST(metrics_have_the_values_of_the_status, setup)
 {

@@ -20,11 +20,14 @@ cluster_conf() {
 	for n in $(all_nodes); do file_replace "$RIG_ST/n$n/cluster.conf" <<< "$text"; done
 }
 
-# reload NODE...: load the new version on one node after the other.
+# reload NODE...: load the new version on one node after the other. Only the first call lacks -S.
 reload() {
 	local n
-	for n; do
-		tool "$n" version -r
+	tool "$1" version -r
+	result_is 0 "" "cman_tool: only this node has been changed; unless you have done so, copy /etc/cluster/cluster.conf to the other nodes, and run 'cman_tool version -r' on each" ||
+		return 1
+	for n in "${@:2}"; do
+		tool "$n" version -r -S
 		result_is 0 "" "" || return 1
 	done
 }
