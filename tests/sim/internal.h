@@ -337,6 +337,8 @@ void sim_check_view_overlap(struct sim_world *w, struct sim_node *n);
 /* goal.c */
 void sim_goal_started(struct sim_world *w); /* a daemon has started */
 void sim_goal_check(struct sim_world *w);
+/* Return the time within which the effects of a fault have settled, in microseconds. */
+uint64_t sim_settling_time(const struct sim_world *w);
 /* Return true if the cluster is healthy: all nodes are up and quorate, and all know the one live
  * master. */
 bool sim_goal_settled(const struct sim_world *w);

@@ -109,7 +109,7 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 		s->elect.master_logged = s->master;
 }
 
-/* Recompute the master's quorate set: this node, and the members that are running and record the
+/* Recompute the master's quorate set: this node, and the members that may vote and record the
  * same ring ID. CMAN records no ring ID, so its membership is enough. When the partition's turn at
  * fencing is over, no other node is admitted, so that all members withdraw the vote. */
 static void quorate_set_update(struct qd_state *s)
@@ -117,11 +117,11 @@ static void quorate_set_update(struct qd_state *s)
 	s->elect.quorate_set = s->cs.members & qd_bit(s->params.node_id);
 	if (s->turn.over)
 		return;
-	for_each_node (id, s->up & peers(s) & s->cs.members) {
+	for_each_node (id, peers(s) & s->cs.members) {
 		const struct qd_block *b = &peer_of(s, id)->block;
-		bool runs = b->state == QD_STATE_RUN || b->state == QD_STATE_MASTER;
 
-		if (runs && (!b->has_ext || qd_ring_id_equal(b->ext.ring, s->cs.ring)))
+		if (peer_may_vote(s, peer_of(s, id)) &&
+		    (!b->has_ext || qd_ring_id_equal(b->ext.ring, s->cs.ring)))
 			s->elect.quorate_set |= qd_bit(id);
 	}
 }

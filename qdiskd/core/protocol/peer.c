@@ -34,6 +34,23 @@ bool peer_may_be_master(const struct qd_peer *m)
 	return !m->timed_out && !peer_evicted(m) && !peer_fenced(m);
 }
 
+bool peer_may_vote(const struct qd_state *s, const struct qd_peer *m)
+{
+	const struct qd_block *b = &m->block;
+
+	if (m->up)
+		return b->state == QD_STATE_RUN || b->state == QD_STATE_MASTER;
+
+	/* A peer that has stepped down is not up, and after it has resumed, not before the next tick. */
+	if (qd_count(s->params.nodes) <= 2 || !(b->ext.flags & (QD_EXT_SCORE_LOW | QD_EXT_VOTING)))
+		return false;
+	if (b->state != QD_STATE_NONE && b->state != QD_STATE_RUN)
+		return false;
+	if (!m->heartbeat_seen || peer_evicted(m) || (b->ext.flags & QD_EXT_LEAVING))
+		return false;
+	return m->missed <= peer_miss_limit(m, &s->params);
+}
+
 /* The peer has a new incarnation. Drop the verdicts and fencing attempts that concerned the old
  * one. */
 static void peer_new_incarnation(struct qd_peer *m, uint32_t id, const struct qd_block *b,

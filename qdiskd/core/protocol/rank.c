@@ -4,7 +4,7 @@
  * An insufficient score is relative. A node steps down only in favor of a higher-ranked running
  * node, so a heuristic that fails on all nodes does not stop the cluster. Here "running" means
  * QD_STATE_RUN or QD_STATE_MASTER; a node that steps down keeps writing heartbeats in
- * QD_STATE_NONE. These ranks are separate from the ranking of partitions in
+ * QD_STATE_NONE, and may keep the vote; see keeps_vote(). These ranks are separate from the ranking of partitions in
  * qdiskd/core/protocol/partition.c. See qdisk-protocol(7), "Score" and "Startup".
  */
 #include "internal.h"
@@ -92,11 +92,11 @@ static void ranks_update(struct qd_state *s, uint64_t now_ms)
 	}
 }
 
-/* Return true if a higher-ranked peer is running. If `lasting` is true, both ranks must also
+/* Return true if a higher-ranked peer among `nodes` is running. If `lasting` is true, both ranks must also
  * have been stable for long enough. */
-static bool is_outranked(const struct qd_state *s, uint64_t now_ms, bool lasting)
+static bool is_outranked(const struct qd_state *s, qd_mask nodes, uint64_t now_ms, bool lasting)
 {
-	for_each_node (id, s->ranking.highest > s->ranking.rank ? peers(s) : 0) {
+	for_each_node (id, s->ranking.highest > s->ranking.rank ? nodes & peers(s) : 0) {
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (m->rank <= s->ranking.rank)
@@ -178,7 +178,7 @@ bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 
 /* Advance this node from "initializing", in which it only observes its peers, through "none" to
  * "running". A node with an insufficient score waits longer, so that a node with a sufficient
- * one has time to appear. */
+ * one has time to appear. A node that has kept its vote does not wait, or its quorum would lapse. */
 static void start_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 {
 	if (s->role == QD_STATE_INIT &&
@@ -197,16 +197,33 @@ static void start_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *o
 		return;
 	if (s->stop.wanted || s->self.heartbeat_lapsed || s->starting.awaited)
 		return;
-	s->ranking.outranked = is_outranked(s, now_ms, /* lasting */ false);
+	s->ranking.outranked = is_outranked(s, peers(s), now_ms, /* lasting */ false);
 	if (s->ranking.outranked)
 		return;
-	if (!s->ranking.score_sufficient &&
+	if (!s->ranking.score_sufficient && !s->ranking.keeps_vote &&
 	    (uint64_t)s->role_ticks * s->params.timings.interval_ms < s->params.score_stable_ms)
 		return;
 	if (s->ranking.score_sufficient)
 		score_log(s, QD_LOGMSG_SCORE_OK, out);
 	s->ranking.stepped_down_ms = 0;
 	role_set(s, QD_STATE_RUN);
+
+	/* A node that has kept its vote has been following the master, and may bid at once. */
+	if (s->ranking.keeps_vote)
+		s->role_ticks = slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait);
+}
+
+/* Return true if this node may cast the vote although it is outranked.
+ *
+ * Only a node that casts the vote counts it, and Pacemaker takes the quorum of a whole partition from
+ * its DC. A node that yields to a fellow member therefore keeps voting, so that it does not block that
+ * member. The members of a pair are quorate without the vote. */
+static bool keeps_vote(const struct qd_state *s, uint64_t now_ms)
+{
+	if (qd_count(s->params.nodes) <= 2 || s->role != QD_STATE_NONE || !s->ranking.outranked)
+		return false;
+	return !s->ranking.score_sufficient &&
+	       is_outranked(s, s->cs.members, now_ms, /* lasting */ false);
 }
 
 void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
@@ -220,10 +237,12 @@ void rank_step(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
 		start_step(s, now_ms, out);
 	else if (s->starting.awaited)
 		running_end(s);
-	else if (is_outranked(s, now_ms, /* lasting */ true))
+	else if (is_outranked(s, peers(s), now_ms, /* lasting */ true))
 		step_down(s, now_ms, out);
+	s->ranking.keeps_vote = keeps_vote(s, now_ms);
 	runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
-	if (!runs || s->ranking.score_sufficient || is_outranked(s, now_ms, /* lasting */ false))
+	if (!runs || s->ranking.score_sufficient ||
+	    is_outranked(s, peers(s), now_ms, /* lasting */ false))
 		return;
 
 	/* This node keeps running despite its insufficient score, because no peer ranks higher. */

@@ -68,8 +68,10 @@ static bool time_is_up(const struct qd_state *s, const struct qd_input *in)
 /* Return true if the Pacemaker of some member may still have quorum. */
 static bool may_be_quorate(const struct qd_state *s)
 {
-	for_each_node (id, s->cs.members & s->up & peers(s)) {
-		if (peer_of(s, id)->block.ext.flags & QD_EXT_VOTING)
+	for_each_node (id, s->cs.members & peers(s)) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		if ((m->up || peer_may_vote(s, m)) && (m->block.ext.flags & QD_EXT_VOTING))
 			return true;
 	}
 	return s->cs.quorate;

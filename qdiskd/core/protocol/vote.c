@@ -98,7 +98,8 @@ static bool outage_blocks_vote(const struct qd_state *s, bool runs, uint64_t now
  * matching reason is reported:
  *   - the daemon is stopping, or the parameters disable the vote;
  *   - this partition is starting, and waits for an absent node;
- *   - this node has stepped down for a higher-ranked one, whose score need not be better;
+ *   - this node has stepped down for a higher-ranked one, whose score need not be better, and does
+ *     not keep its vote;
  *   - a missing peer may be quorate in outage mode;
  *   - this node is not running yet;
  *   - its heartbeat is overdue and no survivor lease covers it, so it may have been replaced;
@@ -111,7 +112,8 @@ static bool outage_blocks_vote(const struct qd_state *s, bool runs, uint64_t now
  *   - this node is master, and its partition has not fenced the other one in time. */
 static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
 {
-	bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER;
+	const bool keeps_vote = s->role == QD_STATE_NONE && s->ranking.keeps_vote;
+	const bool runs = s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER || keeps_vote;
 
 	if (s->stop.wanted)
 		*reason = QD_REASON_STOPPING;
@@ -119,7 +121,7 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_VOTE_DISABLED;
 	else if (s->starting.awaited && s->role != QD_STATE_INIT)
 		*reason = QD_REASON_STARTUP_WAIT;
-	else if (s->ranking.outranked)
+	else if (s->ranking.outranked && !keeps_vote)
 		*reason = QD_REASON_OUTRANKED;
 	else if (outage_blocks_vote(s, runs, now_ms))
 		*reason = QD_REASON_OUTAGE_BLOCKED;

@@ -17,13 +17,11 @@ static qd_mask diskless_heir(const struct status_snapshot *s)
 }
 
 /* Return the nodes of `side` whose qdiskd could cast the vote once the other members are gone. A node
- * that waits because of its score resumes if no fit node remains. */
+ * that waits because of its score votes beside a fit member, and resumes if none remains. */
 static qd_mask voters(const struct status_snapshot *s, qd_mask side)
 {
-	const qd_mask fit = side & status_running(s) & ~status_unfit(s);
-
-	return side & (status_running(s) | diskless_heir(s) |
-		       (fit || s->outage.active ? 0 : status_unfit(s)));
+	return side &
+	       (status_running(s) | diskless_heir(s) | (s->outage.active ? 0 : status_unfit(s)));
 }
 
 /*

@@ -399,7 +399,8 @@ static void find_unreadable_slots(struct problem_search *f)
 		names);
 }
 
-/* Report corosync members that are not on the quorum disk, and so could not stay quorate alone. */
+/* Report corosync members that are not on the quorum disk, and so could not stay quorate alone, or
+ * that have stepped down because of their score. */
 static void find_absent(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -411,8 +412,9 @@ static void find_absent(struct problem_search *f)
 			continue;
 		f->node = s->node[i].id;
 		add_problem(f, WARNING, remedy_for_member(s, &s->node[i]).text,
-			    "%s is a corosync member, but is not active on the quorum disk",
-			    status_node_name(s, s->node[i].id, name));
+			    "%s is a corosync member, but %s", status_node_name(s, f->node, name),
+			    qd_has(status_unfit(s), f->node) ? "its heuristic score is insufficient"
+							     : "is not active on the quorum disk");
 	}
 }
 

@@ -114,7 +114,9 @@ struct remedy remedy_for_member(const struct status_snapshot *s, const struct st
 	(void)status_node_name(s, node->id, name);
 	if (qd_has(s->corosync.disk_failed, node->id))
 		return remedy_of("run 'qdisk-tool status' on %s to see its disk error", name);
-	if (node->state == QD_STATE_NONE && !node->waiting)
+	if (node->waiting)
+		return remedy_of("run 'qdisk-tool status' on %s to see why it is waiting", name);
+	if (node->state == QD_STATE_NONE)
 		return remedy_of("run 'systemctl start qdiskd; qdisk-tool status' on %s", name);
 	return remedy_for_absence(ABSENCE_MEMBER, name);
 }

@@ -255,7 +255,7 @@ static bool node_2_stepped_down(struct sim_world *w)
 
 SCENARIO(legacy_27_vote_withdrawn_in_the_same_cycle)
 {
-	struct sim_setup s = sim_stage_setup(3);
+	struct sim_setup s = sim_stage_setup(2);
 
 	s.heuristics = true;
 	for (s.seed = 1; s.seed <= 20; s.seed++) {

@@ -133,13 +133,12 @@ SCENARIO(vote_undone_by_an_older_message_waits_for_an_echo)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
-	s.heuristics = true;
 	sim_stage(w, s);
 	sim_stage_networks(w, "aab");
-	sim_stage_drop_score(&w->node[1]);
+	w->node[1].d.engine.state.params.vote_disabled = true;
 	sim_stage_pass(w, 1500);
 	EXPECT(!w->node[1].co.cast, "no 0 is polled");
-	w->node[1].score = 10;
+	w->node[1].d.engine.state.params.vote_disabled = false;
 	sim_stage_pass(w, 10000);
 	while (w->now < sim_cycles(w, 200) && !undone_2(w))
 		sim_run(w, w->now + 1);

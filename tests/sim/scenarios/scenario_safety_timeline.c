@@ -28,7 +28,7 @@ SCENARIO(safety_timeline_of_the_manual_page)
 	last = w->now;
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_drop_score(&w->node[1]);
-	sim_stage_pass(w, 1500);
+	sim_stage_pass(w, 2500);
 	EXPECT(!w->node[1].co.cast, "node 2 has not cast 0");
 	new_ring = last + 1000u * (w->setup.token_ms + w->setup.consensus_ms) * 95 / 100;
 	while (w->now < new_ring) {

@@ -20,13 +20,12 @@ TEST(node_with_low_score_steps_down_once_ranks_are_stable, follower)
 	assert_true(written()->ext.flags & QD_EXT_SCORE_LOW);
 	cycle();
 	assert_int_equal(m.s.role, QD_STATE_NONE);
-	assert_int_equal(m.cast, 0);
-	assert_int_equal(m.s.vote.reason, QD_REASON_OUTRANKED);
+	assert_int_equal(m.cast, 1);
 	assert_int_equal(m.logged[QD_LOGMSG_SCORE_INSUFFICIENT], 1);
 }
 
 CASE(master_with_low_score_steps_down, master, m.in.score = 0, cycles(SETTLE + 1),
-     is(m.s.role, QD_STATE_NONE), is(m.cast, 0))
+     is(m.s.role, QD_STATE_NONE), is(m.s.vote.state, QD_VOTE_HELD))
 CASE(node_with_low_score_keeps_running_if_all_scores_are_low, follower, score_is_low(1),
      score_is_low(3), m.in.score = 0, cycles(5 * SETTLE), is(m.s.role, QD_STATE_RUN), is(m.cast, 1),
      is(m.logged[QD_LOGMSG_SCORE_LOW_BUT_BEST], 1))

@@ -131,6 +131,25 @@ TEST(waiting_node_is_predicted_to_take_over_from_the_last_fit_node, pair)
 	expect(FAILS, "node disk network ");
 }
 
+TEST(unfit_member_is_reported_and_predicted_to_keep_quorum, trio)
+{
+	waits_unfit(3);
+	expect(SURVIVES, ALL);
+	has(reply, "n2 and n3 keep quorum with 4 of 5 votes");
+	has(reply, "n3 is a corosync member, but its heuristic score is insufficient");
+}
+
+TEST(remedy_for_different_settings_names_cman_tool_only_with_cluster_conf, pair)
+{
+	strcpy(snapshot.differs, "votes 2 here, 1 on node n2");
+	snapshot.file[0] = '\0';
+	expect("cannot be assessed: the nodes are using different settings", ALL);
+	has(reply, "same configuration, then run 'qdisk-tool reload'");
+	strcpy(snapshot.file, "cluster.conf");
+	expect("cannot be assessed: the nodes are using different settings", ALL);
+	has(reply, "same configuration, then run 'cman_tool version -r'");
+}
+
 TEST(services_on_an_unfit_node_are_reported, pair)
 {
 	waits_unfit(2);

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # score.sh: make a heuristic fail, so that a node's score falls below min_score. The node must
-# withdraw its vote and step down as master. It must reboot only if "reboot" is enabled.
+# step down, but keep the vote beside its fit peers. It must reboot only if "reboot" is enabled.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
@@ -17,15 +17,16 @@ cluster_starts() {
 	status_is 2 '"\(.score)/\(.score_max)"' 1/1
 }
 
-follower_withdraws_vote_only_while_score_is_insufficient() {
-	local victim
-	victim=$(a_follower 2)
+follower_steps_down_and_keeps_the_vote_while_score_is_insufficient() {
+	local victim withdrawn
+	victim=$(a_follower 2) withdrawn=$(votes_withdrawn)
 	unfit "$victim"
-	await 30 status_is "$victim" .vote.state withdrawn
+	await 30 status_is "$victim" .state none
 	status_is "$victim" '"\(.score)/\(.score_max)"' 0/1
-	await 15 total_votes_are "$victim" 3
+	log_contains "$victim" "' DOWN (1/1) - Exit status 1"
 	log_contains "$victim" "Score insufficient for master operation (0/1; required=1); downgrading"
-	total_votes_are "$(a_follower 1)" 5
+	steadily 2 total_votes_are "$victim" 5
+	[ "$(votes_withdrawn)" = "$withdrawn" ]
 	fit "$victim"
 	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 	unharmed 1 2 3 "$since"
@@ -37,7 +38,7 @@ master_with_insufficient_score_is_replaced() {
 	old=$(a_master)
 	unfit "$old"
 	await $((3 * (5 + RIG_MASTER_S))) upgrade_casts "$old"
-	status_is "$old" .vote.state withdrawn
+	status_is "$old" .state none
 	fit "$old"
 	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 	[ "$(master_of 1)" != "$old" ]
@@ -78,7 +79,7 @@ legacy_33_low_score_spares_node_after_reload_disables_reboot() {
 	victim=$(a_follower 2)
 	since=$(rig_now)
 	unfit "$victim"
-	await 30 status_is "$victim" .vote.state withdrawn
+	await 30 status_is "$victim" .state none
 	steadily 2 node_on "$victim"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	fit "$victim"
@@ -88,7 +89,7 @@ legacy_33_low_score_spares_node_after_reload_disables_reboot() {
 cluster_start 3 'quorumd=reboot="0"' \
 	'heuristics=<heuristic program="test ! -e /run/unfit" score="1" interval="1" tko="1"/>'
 scenario cluster_starts
-scenario follower_withdraws_vote_only_while_score_is_insufficient
+scenario follower_steps_down_and_keeps_the_vote_while_score_is_insufficient
 scenario master_with_insufficient_score_is_replaced
 scenario legacy_33_low_score_reboots_node_after_reload_enables_reboot
 scenario_long legacy_33_low_score_spares_node_after_reload_disables_reboot
