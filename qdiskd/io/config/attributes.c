@@ -158,8 +158,8 @@ static const struct clusterconf_rule rules[] = {
 	{ "quorumd", "master_wins", FLAG(CONFIG(master_wins)) },
 	{ "quorumd", "io_timeout", AS_FLAG, CONFIG(self_fence_on_timeout), 0, 1,
 	  " on the vote, which is always withdrawn at withdraw_timeout; if "
-	  "enabled, the node self-fences when it can reach neither the "
-	  "quorum disk nor its peers",
+	  "enabled, the node may self-fence when it can reach neither the "
+	  "quorum disk nor its peers; see qdisk(5)",
 	  NULL },
 	{ "quorumd", "paranoid", AS_FLAG, CONFIG(paranoid), 0, 1,
 	  " of its own: it is a synonym for io_timeout", NULL },
