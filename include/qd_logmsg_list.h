@@ -270,4 +270,7 @@ REASON(TURN_OVER, "this partition has not fenced the other one in time")
 REASON(UNCONTESTED, "this partition is a majority of the nodes, or the only other node has stopped")
 /* See qdiskd/core/protocol/startup_wait.c. */
 REASON(STARTUP_WAIT, "waiting for a missing node; start it, or see 'qdisk-tool status'")
+/* See qdiskd/core/protocol/turn.c. */
+REASON(NETWORK_WAIT,
+       "both nodes have lost the network; waiting for it to return before one fences the other")
 #endif

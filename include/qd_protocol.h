@@ -92,6 +92,9 @@ struct qd_fence_progress {
 	uint32_t limit_ms; /* the time after which an operation has certainly timed out */
 };
 
+/** The pause between two probes of a node that waits for the network, with or without the disk. */
+#define QD_PROBE_PERIOD_MS 5000u
+
 /** The results so far of the probes that the protocol requests in struct qd_partition. */
 struct qd_probe {
 	uint32_t id;	  /* the qd_partition.probe_id for which the probes were started */

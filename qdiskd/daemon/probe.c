@@ -25,6 +25,9 @@
  * that it still shows as online counts as unfenced too, because its controller may hang. */
 #define UNNOTICED_MS 60000u
 
+#define NETWORK_RESULTS \
+	((uint32_t)(QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_ANSWERS | QD_EXT_GATEWAY_SILENT))
+
 static void results_add(struct daemon *d, uint32_t flags)
 {
 	d->probes.found.results |= flags;
@@ -69,7 +72,28 @@ static void on_device_message(void *arg, enum fence_msg kind, const char *text)
 	on_message(arg, kind, text);
 }
 
-/* For the race, any sign that the device can be reached is enough. */
+/* A repeated probe of the network logs nothing, and its results count only when it has ended. */
+static void on_recheck_message(void *arg, enum fence_msg kind, const char *text)
+{
+	struct daemon *d = arg;
+
+	log_line(LOG_DEBUG, "%s", text);
+	if (kind == FENCE_MSG_RESULT)
+		d->probes.recheck_results |= (uint32_t)strtoul(text, NULL, 10);
+}
+
+static void on_recheck_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
+{
+	struct daemon *d = arg;
+
+	(void)now_ms;
+	if (outcome != FENCE_SUCCEEDED)
+		return;
+	d->probes.found.results &= ~NETWORK_RESULTS;
+	results_add(d, d->probes.recheck_results);
+}
+
+/* For the race and the wait for the network, any sign that the device can be reached is enough. */
 static void on_race_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct daemon *d = arg;
@@ -86,7 +110,7 @@ static void on_race_message(void *arg, enum fence_msg kind, const char *text)
 		return;
 	}
 	d->probes.found.device_answered_id = d->probes.race_probe_id;
-	qd_engine_probed(&d->engine, d->probes.found);
+	results_add(d, d->engine.state.outage.race.rival ? 0 : QD_EXT_CAN_FENCE);
 }
 
 /* See FENCE_TASK_PROBE_HISTORY for the result. */
@@ -127,6 +151,10 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 		helper->on_message = on_history_message;
 	if (helper == &d->probes.race)
 		helper->on_message = on_race_message;
+	if (helper == &d->probes.recheck) {
+		helper->on_message = on_recheck_message;
+		helper->done = on_recheck_done;
+	}
 	rc = fence_helper_start(helper, &d->runner, name, &task, daemon_now_ms());
 	if (rc != 0)
 		log_line(LOG_WARNING,
@@ -179,6 +207,7 @@ static void probes_cancel(struct daemon *d)
 {
 	fence_helper_cancel(&d->probes.device, &d->runner);
 	fence_helper_cancel(&d->probes.network, &d->runner);
+	fence_helper_cancel(&d->probes.recheck, &d->runner);
 	fence_helper_cancel(&d->probes.pacemaker, &d->runner);
 	fence_helper_cancel(&d->probes.history.helper, &d->runner);
 	d->probes.history = (struct probe_history){ .helper = d->probes.history.helper };
@@ -287,27 +316,53 @@ static bool race_login_take(struct probes *p)
 	return true;
 }
 
-/* Probe the rival's fence device as often as the protocol asks, but never twice at once. */
+/* Return the peer whose fence device this node waits for, in the race or for the network; or 0. */
+static uint32_t awaited_device(const struct qd_state *s)
+{
+	if (s->outage.race.rival)
+		return s->outage.race.fence_ms ? 0 : s->outage.race.rival;
+	if (!s->network_wait.until_ms || (s->partition.results & QD_EXT_CAN_FENCE))
+		return 0;
+	return s->partition.probe_target;
+}
+
+/* Probe that fence device as often as the protocol asks, but never twice at once. */
 static void race_probe_tick(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
+	const uint32_t id = awaited_device(s);
 	struct probes *p = &d->probes;
 
-	if (!s->outage.race.rival || s->outage.race.fence_ms) {
+	if (!id) {
 		fence_helper_cancel(&p->race, &d->runner);
 		p->race_pause_ms = 0;
 		return;
 	}
 
-	/* A probe for the ranking may be left over from when the disk still worked. */
+	/* The probe for the ranking may still be running. */
 	fence_helper_cancel(&p->device, &d->runner);
 	if (p->race.running || p->race_probe_id == s->outage.probe_id)
 		return;
 	p->race_probe_id = s->outage.probe_id;
 	fence_monitor_stop(d); /* many devices allow only one login */
 	helper_start(d, &p->race,
-		     race_login_take(p) ? FENCE_TASK_PROBE_RACE : FENCE_TASK_PROBE_PING,
-		     s->outage.race.rival);
+		     race_login_take(p) ? FENCE_TASK_PROBE_RACE : FENCE_TASK_PROBE_PING, id);
+}
+
+/* Repeat the probe of the network while the pair waits for it. The first results stay for one period,
+ * because the peer may form its membership later, and must find them too. */
+static void recheck_tick(struct daemon *d)
+{
+	const struct qd_state *s = &d->engine.state;
+	struct probes *p = &d->probes;
+
+	if (!s->network_wait.until_ms || p->recheck.running ||
+	    p->recheck_id == s->outage.probe_id ||
+	    daemon_now_ms() < s->network_wait.since_ms + QD_PROBE_PERIOD_MS)
+		return;
+	p->recheck_id = s->outage.probe_id;
+	p->recheck_results = 0;
+	helper_start(d, &p->recheck, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
 }
 
 void probes_tick(struct daemon *d)
@@ -324,6 +379,7 @@ void probes_tick(struct daemon *d)
 	}
 	if (partition->probe_id != d->probes.found.id)
 		probes_start(d, partition);
+	recheck_tick(d);
 
 	/* A probe must not occupy a fence device that is about to be used. */
 	if (has_won || fence_busy(&d->fence, partition->probe_target))

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Run the probes by which partitions are ranked, when the protocol asks for them. The ranking is in
  * core/protocol/partition.c, and the probes themselves are in io/fence/probe.c. The probe of a
- * fence device also serves the race in core/protocol/outage_fence.c. Nothing here blocks. */
+ * fence device also serves the race in core/protocol/outage_fence.c, and the wait for the network in
+ * core/protocol/turn.c. Nothing here blocks. */
 #ifndef QD_DAEMON_PROBE_H
 #define QD_DAEMON_PROBE_H
 
@@ -35,7 +36,11 @@ struct probes {
 	struct fence_helper device, network, pacemaker;
 	bool needs_query; /* the device has failed its last test, so a ping does not count */
 	struct fence_helper
-		race; /* probes the fence device for the race of a pair without the disk */
+		recheck;	  /* repeats the probe of the network while a pair waits for it */
+	uint32_t recheck_id;	  /* the qd_state.outage.probe_id for which it was started last */
+	uint32_t recheck_results; /* what it has found so far */
+	/* Probes the fence device for that wait, and for the race of a pair without the disk. */
+	struct fence_helper race;
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
 	uint64_t race_login_ms; /* when it last logged in */
 	uint32_t race_pause_ms; /* from then until the next login; 0 before the first of a race */

@@ -44,6 +44,19 @@ static void operation_end(struct sim_world *w, struct sim_node *n)
 	p->fenced |= unclean_nodes(n);
 }
 
+/* The results change only when the protocol has asked for a probe. */
+static uint32_t probe_results(const struct sim_world *w, struct sim_node *n)
+{
+	const struct qd_state *s = &n->d.engine.state;
+	struct sim_pacemaker *p = &n->pacemaker;
+
+	if (p->probes == s->partition.probe_id + s->outage.probe_id)
+		return n->d.engine.probe.results;
+	p->probes = s->partition.probe_id + s->outage.probe_id;
+	return QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) | p->network |
+	       (sim_reaches_devices(w, n) ? QD_EXT_CAN_FENCE : 0u);
+}
+
 void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_pacemaker *p = &n->pacemaker;
@@ -56,8 +69,7 @@ void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 		operation_start(w, n);
 	if (!p->ends)
 		p->idle_ms = n->d.engine.state.cycle.start_ms;
-	probe.results = QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) |
-			(sim_reaches_devices(w, n) ? QD_EXT_CAN_FENCE : 0u);
+	probe.results = probe_results(w, n);
 	probe.progress = (struct qd_fence_progress){ .unfenced = unclean_nodes(n),
 						     .freezes = p->freezes,
 						     .has_failed = p->failures != 0,

@@ -98,6 +98,8 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 					   .device_answered_id = probe.device_answered_id };
 	else if (!arbitrary)
 		probe.results = findings(w, n);
+	else if (!probe.results && hash(w, 0, 5) % 2) /* so that pairs wait for the network */
+		probe.results = QD_EXT_NO_CARRIER;
 	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
 		probe.results |= QD_EXT_PROBE_RESULTS &
 				 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 11 + 14);

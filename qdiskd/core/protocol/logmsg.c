@@ -77,6 +77,7 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_TURN_OVER] = "fencing-overdue",
 		[QD_REASON_UNCONTESTED] = "uncontested",
 		[QD_REASON_STARTUP_WAIT] = "startup-wait",
+		[QD_REASON_NETWORK_WAIT] = "network-wait",
 	};
 
 	return reason < QD_REASON_COUNT ? codes[reason] : "unknown";

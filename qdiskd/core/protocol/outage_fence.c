@@ -3,9 +3,6 @@
  * and requests in outage mode. See qdisk-protocol(7), "Outage mode". */
 #include "internal.h"
 
-/* The pause between two probes of the peer's fence device. */
-#define PROBE_PERIOD_MS 5000u
-
 /* Probe the rival's fence device until it answers, and then set the time for fencing.
  *
  * A request to a device that is out of reach would take effect when the network returns, and reset a
@@ -26,7 +23,7 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 		if (waited_ms > s->params.token_ms / 2)
 			race->fence_ms += s->params.token_ms + s->params.consensus_ms;
 	} else if (in->now_ms >= race->next_probe_ms) {
-		race->next_probe_ms = in->now_ms + PROBE_PERIOD_MS;
+		race->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
 		s->outage.probe_id++;
 	}
 }

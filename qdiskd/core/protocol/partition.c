@@ -469,6 +469,17 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		successor_choose(s, left, out);
 }
 
+qd_mask partition_nodes_with(const struct qd_state *s, uint32_t flags)
+{
+	return nodes_with(s, s->params.nodes, flags);
+}
+
+void partition_rank_again(struct qd_state *s, struct qd_actions *out)
+{
+	if (s->role == QD_STATE_MASTER && !s->partition.successor)
+		successor_choose(s, s->partition.separated, out);
+}
+
 uint32_t partition_successor(const struct qd_state *s)
 {
 	uint32_t named = s->partition.successor;

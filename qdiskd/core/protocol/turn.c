@@ -9,12 +9,70 @@
  *      canceled. No other partition can get the vote meanwhile, so two sides never fence each other.
  *   3. The master names a successor and steps down.
  *
- * If a pending operation succeeds in step 2, the partition casts the vote again. Like the ranking,
- * this file only affects who is elected. See qdisk-protocol(7), "If fencing fails". */
+ * If a pending operation succeeds in step 2, the partition casts the vote again. No turn begins while
+ * neither node of a pair has a network; see network_wait_step(). Like the ranking, this file only
+ * affects who is elected and when. See qdisk-protocol(7), "If fencing fails". */
 #include "internal.h"
 
 /* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */
 #define LAST_REQUEST_MS 1000u
+
+/* The longest wait for the network. It covers the restart of a switch, and ends because a device
+ * may be able to fence although it fails every probe. */
+#define NETWORK_WAIT_MS 300000u
+
+/* ---- The wait for the network ---- */
+
+static bool network_answers(const struct qd_state *s)
+{
+	return partition_nodes_with(s, QD_EXT_CAN_FENCE | QD_EXT_GATEWAY_ANSWERS) != 0;
+}
+
+/* Return true if this node should wait for the network. Silence alone proves nothing, because many
+ * gateways and fence devices ignore pings. */
+static bool network_wait_applies(const struct qd_state *s, const struct qd_input *in)
+{
+	/* The wait costs quorum, which must not stop a service or reset the node. */
+	if (qd_count(s->params.nodes) != 2 || !in->probe.progress.freezes)
+		return false;
+	return partition_nodes_with(s, QD_EXT_NO_CARRIER) == s->params.nodes && !network_answers(s);
+}
+
+/* Withhold the vote while the only switch of a pair restarts. Pacemaker's request would keep retrying,
+ * and reset a healthy node when the network returns. Both nodes run this, because either may become
+ * master. See qdisk-protocol(7), "If both nodes lose the network". */
+static void network_wait_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	struct qd_network_wait *wait = &s->network_wait;
+	const uint64_t merged_ms = in->now_ms + s->params.token_ms + s->params.consensus_ms;
+
+	if (!s->partition.separated) {
+		*wait = (struct qd_network_wait){ 0 };
+		return;
+	}
+
+	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way. */
+	wait->settled = wait->settled || is_cast_here(s);
+	if (!wait->settled && network_wait_applies(s, in))
+		*wait = (struct qd_network_wait){ .settled = true,
+						  .since_ms = in->now_ms,
+						  .until_ms = merged_ms + NETWORK_WAIT_MS };
+	if (!wait->until_ms)
+		return;
+
+	/* Carrier alone does not count, because a switch raises its links before it forwards. */
+	if (network_answers(s) && merged_ms < wait->until_ms)
+		wait->until_ms = merged_ms;
+	if (in->now_ms >= wait->until_ms) {
+		wait->until_ms = 0;
+		partition_rank_again(s, out);
+	} else if (in->now_ms >= wait->next_probe_ms) {
+		wait->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
+		s->outage.probe_id++;
+	}
+}
+
+/* ---- The turn ---- */
 
 /* Return the separated nodes that ought to be fenced. The daemon does not fence a running node on
  * its own initiative, so without Pacemaker these are only the nodes for which a request has failed. */
@@ -101,7 +159,8 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	qd_mask unfenced;
 	uint32_t successor;
 
-	if (s->role != QD_STATE_MASTER || s->partition.successor) {
+	network_wait_step(s, in, out);
+	if (s->role != QD_STATE_MASTER || s->partition.successor || s->network_wait.until_ms) {
 		*turn = (struct qd_turn){ 0 };
 		return;
 	}

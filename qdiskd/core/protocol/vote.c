@@ -20,12 +20,6 @@
  */
 #include "internal.h"
 
-/* Return true if this node has cast the vote in the current membership. */
-static bool is_cast_here(const struct qd_state *s)
-{
-	return s->guard.vote.cast && qd_ring_id_equal(s->guard.vote.ring, s->cs.ring);
-}
-
 /* Return true if the guard would refuse a cast because another partition may still be quorate. */
 static bool guard_waits(const struct qd_state *s, uint64_t now_ms)
 {
@@ -108,6 +102,7 @@ static bool outage_blocks_vote(const struct qd_state *s, bool runs, uint64_t now
  *     (a quorum mismatch);
  *   - the disk cannot arbitrate, because not all nodes are known to share it: a peer uses another
  *     disk or a copy of this one (a split disk), or has yet to write to it (a fresh disk);
+ *   - neither node of a separated pair has a network;
  *   - this node has stepped down as master, because another partition ranks higher;
  *   - this node is master, and its partition has not fenced the other one in time. */
 static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_reason *reason)
@@ -140,6 +135,8 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_SPLIT_DISK;
 	else if (!s->guard.disk_in_use)
 		*reason = QD_REASON_FRESH_DISK;
+	else if (s->network_wait.until_ms)
+		*reason = QD_REASON_NETWORK_WAIT;
 	else if (s->partition.successor)
 		*reason = QD_REASON_BETTER_PARTITION;
 	else if (s->turn.over)

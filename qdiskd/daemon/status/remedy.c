@@ -162,6 +162,9 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s)
 		const char *codes, *text;
 	} remedies[] = {
 		{ "master-in-other-partition better-partition fencing-overdue", CHECK_NETWORK },
+		{ "network-wait",
+		  "check the switch; the wait ends shortly after a fence device or a gateway has "
+		  "answered, or after five minutes" },
 		{ "io-pending heartbeat-overdue disk-failing disk-unresponsive",
 		  "check this node's connection to the quorum disk" },
 		{ "score-insufficient",

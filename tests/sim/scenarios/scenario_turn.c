@@ -178,3 +178,175 @@ SCENARIO(winner_that_has_forgotten_the_partition_still_passes_the_turn)
 	sim_stage_wait(w, QD_TURN_MS + HANDOVER_MS + 2000);
 	EXPECT(!w->node[0].on, "node 1 was not fenced");
 }
+
+/* ---- If both nodes lose the network ---- */
+
+#define MERGE_MS	6600u /* token + consensus */
+#define NETWORK_WAIT_MS 300000u
+
+/* The devices can fence, but no node reaches them until it is put into group 0. */
+static void switched_cluster_start(struct sim_world *w, uint32_t nodes, bool freezes)
+{
+	cluster_start(w, nodes, freezes, 1000);
+	w->setup.devices_in_group_0 = true;
+	for (uint32_t i = 0; i < nodes; i++) {
+		w->node[i].pacemaker.device_works = true;
+		w->node[i].pacemaker.network = QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT;
+	}
+}
+
+static bool some_node_fences(struct sim_world *w)
+{
+	return w->node[0].pacemaker.ends || w->node[1].pacemaker.ends;
+}
+
+static bool fencing_begins_within(struct sim_world *w, uint32_t ms)
+{
+	return sim_stage_until(w, ms / w->setup.timings.interval_ms, some_node_fences);
+}
+
+static void pair_waits(struct sim_world *w, uint32_t serving)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	sim_by_id(w, serving)->pacemaker.serves = true;
+	sim_stage_networks(w, "ab");
+	EXPECT(!fencing_begins_within(w, 20000), "a node fences without a network");
+}
+
+static void expect_takeover_by_node_2(struct sim_world *w, uint32_t not_before_ms)
+{
+	EXPECT(!fencing_begins_within(w, not_before_ms), "a node fences too early");
+	EXPECT(fencing_begins_within(w, QD_PROBE_PERIOD_MS + HANDOVER_MS),
+	       "the wait has not ended");
+	expect_winner(w, 2);
+}
+
+static void expect_no_wait(struct sim_world *w, const char *groups)
+{
+	sim_stage_networks(w, groups);
+	EXPECT(fencing_begins_within(w, MERGE_MS + HANDOVER_MS), "the nodes wait for the network");
+}
+
+SCENARIO(switch_restart_resets_no_node_of_a_pair)
+{
+	for (uint32_t serving = 1; serving <= 2; serving++) {
+		pair_waits(w, serving);
+
+		/* The links are up, but the switch does not forward yet. */
+		w->node[0].pacemaker.network = w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+		EXPECT(!fencing_begins_within(w, 70000), "carrier alone ends the wait");
+
+		/* The gateway answers some seconds before corosync's links are back. */
+		w->node[0].pacemaker.network = w->node[1].pacemaker.network =
+			QD_EXT_GATEWAY_ANSWERS;
+		EXPECT(!fencing_begins_within(w, MERGE_MS - 1000), "corosync has no time to merge");
+		sim_stage_networks(w, "aa");
+		EXPECT(!fencing_begins_within(w, 60000), "a node fences after the merge");
+		EXPECT(sim_stage_settled(w), "the pair is not complete");
+	}
+}
+
+SCENARIO(second_switch_restart_is_awaited_too)
+{
+	pair_waits(w, 1);
+	sim_stage_networks(w, "aa");
+	sim_stage_wait(w, NETWORK_WAIT_MS);
+	sim_stage_networks(w, "ab");
+	EXPECT(!fencing_begins_within(w, 60000), "a node fences without a network");
+}
+
+SCENARIO(node_that_reaches_a_device_again_replaces_a_master_with_a_dead_port)
+{
+	pair_waits(w, 1);
+	w->node[1].group = 0;
+	expect_takeover_by_node_2(w, MERGE_MS);
+}
+
+SCENARIO(gateway_ends_the_wait_if_the_device_fails_every_probe)
+{
+	pair_waits(w, 1);
+	w->node[1].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
+	expect_takeover_by_node_2(w, MERGE_MS);
+}
+
+SCENARIO(wait_for_the_network_ends_after_five_minutes)
+{
+	pair_waits(w, 1);
+	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	expect_takeover_by_node_2(w, NETWORK_WAIT_MS + 2 * MERGE_MS - 21000);
+}
+
+SCENARIO(wait_for_the_network_is_not_repeated_in_one_partition)
+{
+	pair_waits(w, 1);
+	EXPECT(fencing_begins_within(w, NETWORK_WAIT_MS), "the wait has not ended");
+}
+
+SCENARIO(death_of_the_peer_ends_the_wait_for_the_network)
+{
+	for (uint32_t victim = 0; victim < 2; victim++) {
+		pair_waits(w, 1);
+		sim_power_off(w, &w->node[victim], "dies");
+		EXPECT(fencing_begins_within(w, 20000), "the survivor still waits");
+		expect_winner(w, 2 - victim);
+	}
+}
+
+SCENARIO(disk_that_hangs_during_the_wait_for_the_network_resets_no_node)
+{
+	for (uint32_t hang_ms = 3000; hang_ms <= 30000; hang_ms += 27000) {
+		pair_waits(w, 1);
+		w->node[0].hang_until = w->node[1].hang_until = w->now + 1000 * (uint64_t)hang_ms;
+		EXPECT(!fencing_begins_within(w, 60000), "a node fences without a network");
+		sim_stage_networks(w, "aa");
+		EXPECT(sim_stage_until(w, 200, sim_stage_settled), "the pair is not complete");
+	}
+}
+
+SCENARIO(pair_does_not_wait_if_one_node_has_carrier)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	expect_no_wait(w, "ab");
+}
+
+SCENARIO(pair_with_a_direct_cable_does_not_wait_if_a_gateway_answers)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	w->node[1].pacemaker.network = QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_ANSWERS;
+	expect_no_wait(w, "ab");
+}
+
+SCENARIO(pair_with_a_direct_cable_does_not_wait_if_a_device_answers)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	w->setup.devices_in_group_0 = false;
+	expect_no_wait(w, "ab");
+}
+
+SCENARIO(pair_does_not_wait_if_the_loss_of_quorum_would_stop_services)
+{
+	switched_cluster_start(w, 2, /* freezes */ false);
+	expect_no_wait(w, "ab");
+}
+
+SCENARIO(three_nodes_do_not_wait_for_the_network)
+{
+	switched_cluster_start(w, 3, /* freezes */ true);
+	expect_no_wait(w, "abc");
+}
+
+/* The operation of node 1 outlasts any wait. The model of Pacemaker fails if node 2 begins another. */
+SCENARIO(late_probe_results_do_not_interrupt_a_turn)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	w->node[0].pacemaker.operation_ms = 60000;
+	w->node[0].pacemaker.network = w->node[1].pacemaker.network = 0;
+	network_fails(w, "ab");
+	for (uint32_t i = 0; i < 2; i++)
+		w->node[i].d.engine.probe.results |= QD_EXT_NO_CARRIER;
+	sim_stage_wait(w, 2000);
+	w->node[1].group = 0;
+	sim_stage_wait(w, 50000);
+	EXPECT(!w->node[1].co.reported_quorate, "node 2 has a turn beside a pending operation");
+}

@@ -284,3 +284,55 @@ TEST(new_race_logs_in_at_once_whatever_came_before, race_begins)
 	race_lasts(5);
 	is(race_logins, 1);
 }
+
+/* ---- The wait of a pair for its network ---- */
+
+static void wait_begins(void)
+{
+	setup();
+	traffic_stalls();
+	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
+	d.engine.state.network_wait =
+		(struct qd_network_wait){ .since_ms = clock_ms, .until_ms = clock_ms + 300000 };
+	d.engine.state.outage.probe_id = 1;
+	probes_tick(&d);
+}
+
+TEST(wait_shares_the_probe_and_the_login_limit_of_the_race, wait_begins)
+{
+	is(race_logins, 1);
+	assert_false(d.probes.device.running);
+	race_lasts(70);
+	is(race_logins, 4);
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	is(d.engine.probe.results, QD_EXT_NO_CARRIER | QD_EXT_CAN_FENCE);
+}
+
+CASE(wait_stops_probing_a_device_that_has_answered, wait_begins,
+     d.engine.state.partition.results = QD_EXT_CAN_FENCE, race_lasts(70),
+     is(race_logins + pings, 0))
+CASE(end_of_the_wait_frees_the_device, wait_begins, d.engine.state.network_wait.until_ms = 0,
+     probes_tick(&d), assert_false(d.probes.race.running))
+
+/* One period passes, and the repeated probe of the network ends in this way. */
+static void recheck_ends(const char *result, enum fence_outcome outcome)
+{
+	race_lasts(5);
+	assert_true(d.probes.recheck.running);
+	d.probes.recheck.on_message(&d, FENCE_MSG_RESULT, result);
+	d.probes.recheck.running = false;
+	d.probes.recheck.done(&d, outcome, clock_ms);
+	probes_tick(&d);
+	assert_false(d.probes.recheck.running);
+}
+
+TEST(wait_repeats_the_probe_of_the_network_and_replaces_its_results, wait_begins)
+{
+	assert_false(d.probes.recheck.running);
+	recheck_ends("0 interrupted", FENCE_FAILED);
+	is(d.engine.probe.results, QD_EXT_NO_CARRIER);
+	recheck_ends("8388608 silent", FENCE_SUCCEEDED);
+	is(d.engine.probe.results, QD_EXT_GATEWAY_SILENT);
+	recheck_ends("524288 answers", FENCE_SUCCEEDED);
+	is(d.engine.probe.results, QD_EXT_GATEWAY_ANSWERS);
+}
