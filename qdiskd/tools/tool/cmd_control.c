@@ -337,10 +337,10 @@ int cmd_fence_ack(const struct options *o)
 	if (strlen(o->node) > 255)
 		return print_message(stderr, "fence-ack", "the node name is too long", TOOL_NO);
 	if (o->yes < 2)
-		(void)printf(
-			"WARNING: if node %s is still active, this can corrupt shared data.\n"
-			"The node must be off, or run neither cluster software nor services.\n",
-			o->node);
+		(void)printf("WARNING: if node %s is still active, this can corrupt shared data.\n"
+			     "The node must be off, or run neither cluster software nor services.\n"
+			     "A paused machine is not off.\n",
+			     o->node);
 	if ((o->yes < 1 && !answered("Have you verified this", "yes")) ||
 	    (o->yes < 2 && !answered("Continue", "absolutely")))
 		return nothing_done();
@@ -365,6 +365,7 @@ int cmd_fence_ack_all(const struct options *o)
 	(void)printf("This node is waiting for the following nodes:\n%s\n"
 		     "WARNING: if one of them is still active, this can corrupt shared data.\n"
 		     "Each must be off, or run neither cluster software nor services.\n"
+		     "A paused machine is not off.\n"
 		     "If you have verified this, type their names, separated by spaces: ",
 		     reply + strlen("ok\n"));
 	answer_read(line);

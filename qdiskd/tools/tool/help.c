@@ -141,7 +141,7 @@ static const char fence_ack_help[] =
 	"to start without it.\n"
 	"\n"
 	"WARNING: verify that first. If the node is still active, two nodes can write to\n"
-	"the same shared storage and corrupt it.\n"
+	"the same shared storage and corrupt it. A paused machine is not off.\n"
 	"\n"
 	"  -a, --all            confirm all nodes that this node is waiting for; you\n"
 	"                       must type their names\n"
