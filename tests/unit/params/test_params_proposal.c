@@ -96,6 +96,11 @@ CASE(longer_token_keeps_a_chosen_consensus, two, config.totem.consensus = 4800,
 CASE(longer_token_removes_a_consensus_that_becomes_too_short, three, config.totem.consensus = 12000,
      classic_timings_are_rejected(), has(proposal(), "remove <totem> consensus"))
 
+CASE(longer_token_keeps_the_consensus_chosen_in_corosync_conf, two,
+     config.corosync_conf_only = true, config.interval_ms = 1000, config.tko = 10,
+     cs_config.consensus_ms = 2000, assert_rejected(INTRODUCTION, "totem.token: 18000"),
+     lacks(proposal(), "consensus"))
+
 TEST(longer_token_is_not_advised_if_sbd_rules_it_out, two)
 {
 	config.interval_ms = 1000;

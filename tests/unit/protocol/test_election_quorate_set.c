@@ -20,6 +20,21 @@ CASE(quorate_set_includes_cman_peer_without_ring_id, master, peer(3)->has_ext = 
      memset(&peer(3)->ext, 0, sizeof(peer(3)->ext)), cycle(), is(mask(), 7))
 CASE(follower_publishes_empty_quorate_set, follower, is(mask(), 0))
 
+/* Node 3 has stepped down because of its score, and still writes heartbeats. */
+static void node_3_is_unfit(void)
+{
+	master();
+	peer(3)->ext.flags |= QD_EXT_SCORE_LOW;
+	peer(3)->state = QD_STATE_NONE;
+	cycles(2);
+}
+
+CASE(quorate_set_includes_unfit_member, node_3_is_unfit, is(mask(), 7))
+CASE(quorate_set_excludes_unfit_member_without_heartbeats, node_3_is_unfit,
+     m.heartbeating &= ~qd_bit(3), cycles(TKO), is(mask(), 3))
+CASE(quorate_set_excludes_unfit_member_that_is_leaving, node_3_is_unfit,
+     peer(3)->ext.flags |= QD_EXT_LEAVING, is(mask(), 3))
+
 /* Report a new membership, and run this many immediate cycles in it. */
 static void new_ring(unsigned cycles)
 {
@@ -38,6 +53,8 @@ static bool immediate_cycle_is_requested(void)
 /* Immediate cycles repeat until the quorate set matches the membership. */
 CASE(incomplete_quorate_set_requests_immediate_cycle_in_new_membership, master,
      m.following &= ~qd_bit(3), new_ring(1), assert_true(immediate_cycle_is_requested()))
+CASE(lagging_unfit_member_causes_immediate_cycle, node_3_is_unfit, m.following &= ~qd_bit(3),
+     new_ring(1), assert_true(immediate_cycle_is_requested()))
 CASE(complete_quorate_set_requests_no_immediate_cycle, master, new_ring(2),
      assert_false(immediate_cycle_is_requested()))
 

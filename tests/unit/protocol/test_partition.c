@@ -401,6 +401,28 @@ TEST(master_waits_for_its_agent_before_it_steps_down, pacemaker_does_not_fence)
 }
 
 /* Node 3 could take over, but the agent for node 2 is still running. */
+TEST(handover_waits_until_an_unfit_member_has_withdrawn_its_vote, master)
+{
+	peer(3)->ext.flags |= QD_EXT_SCORE_LOW;
+	peer(3)->state = QD_STATE_NONE;
+	traffic_stalls();
+	separates(qd_bit(1) | qd_bit(3));
+	peer_ring(2, 3, qd_bit(2));
+	peer_votes(3, qd_bit(1) | qd_bit(3));
+	m.stays_quorate = m.in.cs.quorate = true;
+	m.in.fencing.pacemaker = QD_PACEMAKER_FENCES;
+	m.in.probe.progress = (struct qd_fence_progress){
+		.unfenced = qd_bit(2), .freezes = true, .idle_ms = UINT64_MAX, .limit_ms = 60000
+	};
+	cycles(TURN_CYCLES + 4);
+	is(m.logged[QD_LOGMSG_TURN_OVER], 1);
+	quorum_is_lost();
+	is(m.logged[QD_LOGMSG_TURN_PASSED], 0);
+	peer(3)->ext.flags &= ~(uint32_t)QD_EXT_VOTING;
+	quorum_is_lost();
+	is(written()->ext.successor, 2);
+}
+
 TEST(turn_does_not_pass_to_a_third_partition_while_an_agent_runs, master)
 {
 	traffic_stalls();
