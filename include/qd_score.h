@@ -24,6 +24,7 @@ struct qd_heuristic_state {
 	uint32_t uncounted_ms; /* the fraction of an interval that slow failures have left over */
 	uint64_t next_ms;      /* when its next run is due */
 	uint64_t started_ms;   /* when its latest run began */
+	uint32_t limit_ms;     /* how long that run may take; at least 1 and at most timeout_ms */
 	/* The settings of struct qd_heuristic, with the defaults applied. */
 	uint32_t score, interval_ms, tko, timeout_ms;
 };
@@ -71,8 +72,8 @@ uint32_t qd_heuristic_timeout_ms(const struct qd_heuristic *heuristic,
 				 const struct qd_params *params);
 
 /**
- * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down, if
- * its runs end within its interval.
+ * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down, unless
+ * a single run outlasts its tko intervals.
  *
  * @return the heuristic's interval * (its tko + 1), in milliseconds
  */
@@ -103,7 +104,7 @@ void qd_score_change(struct qd_score *score, const struct qd_config *from,
 
 /**
  * Select a heuristic that is due, and mark it as running. Call this until it returns -1. The caller
- * must start each selected heuristic and report its outcome with qd_score_ended().
+ * must start each selected heuristic, kill it after its limit_ms, and report its outcome with qd_score_ended().
  *
  * @return the heuristic's index in the configuration, or -1 if none is due
  */

@@ -26,8 +26,7 @@ static void add_reason(char *text, size_t size, const struct qd_heuristic_state 
 		qd_text_add(text, size, " - Killed by signal %d", r->code);
 		break;
 	case RUNNER_TIMED_OUT:
-		qd_text_add(text, size, " - Exceeded timeout of %g seconds",
-			    h->timeout_ms / 1000.0);
+		qd_text_add(text, size, " - Exceeded timeout of %g seconds", h->limit_ms / 1000.0);
 		break;
 	case RUNNER_LOST:
 		qd_text_add(text, size, " - Could not be run: %s",
@@ -83,7 +82,7 @@ static void heuristic_start(struct daemon *d, uint32_t index, uint64_t now_ms)
 {
 	struct runner_command c = {
 		.shell = d->config.heuristic[index].program,
-		.deadline_ms = d->score.heuristic[index].timeout_ms,
+		.deadline_ms = d->score.heuristic[index].limit_ms,
 		.done = on_heuristic,
 		.arg = d,
 	};

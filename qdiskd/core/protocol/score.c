@@ -111,6 +111,18 @@ void qd_score_change(struct qd_score *score, const struct qd_config *from,
 	}
 }
 
+/* Return how long the next run may take. A heuristic that has begun to fail gets only the rest of its
+ * tko intervals, because a further full timeout could keep it up until a partition has been decided. */
+static uint32_t run_limit_ms(const struct qd_heuristic_state *h)
+{
+	uint64_t left_ms;
+
+	if (!h->up || h->misses == 0 || h->misses >= h->tko)
+		return h->timeout_ms;
+	left_ms = (uint64_t)(h->tko - h->misses) * h->interval_ms - h->uncounted_ms;
+	return left_ms < h->timeout_ms ? (uint32_t)left_ms : h->timeout_ms;
+}
+
 int qd_score_due(struct qd_score *score, uint64_t now_ms)
 {
 	for (uint32_t i = 0; i < score->count; i++) {
@@ -120,6 +132,7 @@ int qd_score_due(struct qd_score *score, uint64_t now_ms)
 			continue;
 		h->phase = QD_HEUR_RUNNING;
 		h->started_ms = now_ms;
+		h->limit_ms = run_limit_ms(h);
 
 		/* Runs start only at ticks. If those delays added up, the nodes would need
 		 * different times for tko failures. */

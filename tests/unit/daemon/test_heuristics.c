@@ -80,6 +80,24 @@ CASE(run_is_killed_at_the_default_timeout, setup, heuristics_tick(&d),
      is(command.deadline_ms, 3000), has(command.shell, "p"))
 CASE(run_is_killed_at_the_configured_timeout, NULL, configure(7000), heuristics_tick(&d),
      is(command.deadline_ms, 7000))
+
+/* The first failure takes 1.5 of the three intervals. */
+TEST(failing_heuristic_gets_only_the_rest_of_its_tko_until_it_is_down, setup)
+{
+	runs(1, RUNNER_EXITED, 0);
+	heuristics_tick(&d);
+	clock_ms += 1500;
+	command.done(command.arg, &(struct runner_result){ .end = RUNNER_EXITED, .code = 1 });
+	heuristics_tick(&d);
+	is(command.deadline_ms, 1500);
+	clock_ms += 1500;
+	command.done(command.arg, &(struct runner_result){ .end = RUNNER_TIMED_OUT });
+	is(score(), 0);
+	has(reported, "timeout of 1.5 seconds");
+	heuristics_tick(&d);
+	is(command.deadline_ms, 3000);
+}
+
 CASE(next_run_waits_for_the_interval, setup, runs(1, RUNNER_EXITED, 0), clock_ms--,
      heuristics_tick(&d), is(starts, 1), clock_ms++, heuristics_tick(&d), is(starts, 2))
 CASE(score_is_lost_after_tko_failures, setup, runs(1, RUNNER_EXITED, 0), runs(2, RUNNER_EXITED, 1),

@@ -22,14 +22,18 @@ fit_node_wins_although_the_heuristic_of_the_master_only_hangs() {
 	done
 }
 
-# The second consensus timeout is the short one that a pair gets from cluster.conf.
-for timeouts in "token=1500" "token=3000" "token=3000 consensus=600"; do
-	diag "$timeouts"
+# trial ATTRIBUTES SETTING...: use a heuristic with these attributes, and a rig with these settings.
+trial() {
+	diag "$*"
 	rig_stop
-	# shellcheck disable=SC2086	# a list of settings
-	cluster_start 2 $timeouts default_times=1 votes=1 'quorumd=reboot="0"' \
-		'heuristics=<heuristic program="if test -e /run/unfit; then sleep 60; fi"/>'
+	cluster_start 2 "${@:2}" default_times=1 votes=1 'quorumd=reboot="0"' \
+		"heuristics=<heuristic program='if test -e /run/unfit; then sleep 60; fi' $1/>"
 	scenario cluster_starts
 	scenario fit_node_wins_although_the_heuristic_of_the_master_only_hangs
-done
+}
+
+trial '' token=1500
+trial '' token=3000
+trial '' token=3000 consensus=600 # as a pair gets it from cluster.conf
+trial 'interval="1" tko="4"' token=3000 # one timeout does not use up this tko
 tap_done
