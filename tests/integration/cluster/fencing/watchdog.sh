@@ -229,7 +229,7 @@ watchdog_that_is_missing_is_refused() {
 cluster_start 2 lun=faulty transport=udpu votes=1 fence=none quorumd='watchdog="/run/fakedog/watchdog" fence="agents"'
 scenario watchdog_is_armed_at_startup_and_petted_in_each_cycle
 scenario watchdog_is_petted_while_all_nodes_report_disk_failure
-scenario_long watchdog_expires_when_disk_returns_only_for_peer
+scenario watchdog_expires_when_disk_returns_only_for_peer
 scenario clean_stop_disarms_the_watchdog
 scenario coordinated_restart_rearms_the_watchdog
 scenario_long coordinated_restart_completes_when_a_path_hangs_meanwhile
