@@ -205,12 +205,14 @@ fencing_that_began_before_qdiskd_started_is_repeated() {
 # Like the service of a cloud, the device has no address to ping, and needs 10 seconds. It reports the
 # dead peer as off. At first it refuses every login.
 slow_device_without_ping_gets_a_request_only_after_it_has_answered() {
+	local before
 	pdu2_address_remove
 	disk_outage_begin err 2
 	: > "$RIG_ST/refuses.pdu2"
 	echo 10 > "$RIG_ST/slow.pdu2"
+	before=$(log_count 1 "no fence device of n2 answers")
 	node_power_cut 2
-	await $((3 * TAKEOVER_S)) log_contains 1 "no fence device of n2 answers"
+	await $((3 * TAKEOVER_S)) log_grown 1 "no fence device of n2 answers" "$before"
 	[ -z "${RIG_LONG:-}" ] || steadily 70 node_blocked 1 1
 	switchings_are ""
 	rm "$RIG_ST/refuses.pdu2"
