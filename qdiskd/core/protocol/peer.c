@@ -197,6 +197,11 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		logmsg_add(out, QD_LOGMSG_NODE_SHUTDOWN, id, 0, 0);
 		peer_down(m);
 	}
+
+	/* If this daemon has started just as its predecessor was evicted, the notice never matches the
+	 * incarnation in its slot. The fencing is under way all the same. */
+	if (m->block_valid && qd_has(b->ext.notices & ~m->block.ext.notices, s->params.node_id))
+		s->own.eviction_read_ms = in->now_ms;
 	m->block_valid = true;
 	m->block = *b;
 	m->read_ms = in->cycle_start_ms;

@@ -426,3 +426,25 @@ SCENARIO(bidder_whose_write_hangs_is_not_master_beside_a_node_that_starts)
 		       "not one side is quorate");
 	}
 }
+
+static bool node_1_is_evicting(struct sim_world *w)
+{
+	return qd_peer_being_fenced(&w->node[0].d.engine.state.peer[1]);
+}
+
+/* The daemon of node 2 restarts so late that its first heartbeat crosses the notice for its predecessor.
+ * It must still know that its node may be fenced at any moment. */
+SCENARIO(daemon_that_starts_during_its_eviction_delays_its_own_fencing)
+{
+	struct sim_node *n = &w->node[1];
+
+	sim_stage(w, sim_stage_setup(3));
+	w->setup.fence_min_ms = w->setup.fence_max_ms = 4000;
+	w->node[0].latency = 60000;
+	sim_daemon_kill(w, n);
+	EXPECT(sim_stage_until(w, 200, node_1_is_evicting), "node 2 is not evicted");
+	sim_push(w, w->now, SIM_EV_DAEMON, n->index, 0, n->power_gen);
+	sim_stage_pass(w, 3000);
+	EXPECT(n->d.engine.state.self.has_heartbeat, "node 2 has not started");
+	EXPECT(n->d.engine.state.own.eviction_read_ms, "node 2 has missed the notice");
+}
