@@ -140,6 +140,12 @@ __attribute__((format(printf, 1, 2))) int cman_tool_fail(const char *format, ...
 /** Print "<program>: <what>: " and CMAN's message for the current errno. Return 1. */
 int cman_tool_fail_errno(const char *what);
 
+/** Like cman_tool_fail(), for a caller that reports success as a bool. Return false. */
+__attribute__((format(printf, 1, 2))) bool cman_tool_refuse(const char *format, ...);
+
+/** Like cman_tool_fail_errno(), for such a caller. Return false. */
+bool cman_tool_refuse_errno(const char *what);
+
 /**
  * Explain why the connection to corosync failed, in CMAN's wording, which scripts match.
  *

@@ -31,9 +31,9 @@ static bool override_two_node(struct qd_config *config, uint32_t node)
 	for (uint32_t i = 0; i < config->node_count; i++)
 		votes += config->node[i].votes;
 	if (config->node_count > 2)
-		return !cman_tool_fail("two_node set but there are more than 2 nodes");
+		return cman_tool_refuse("two_node set but there are more than 2 nodes");
 	if (votes != 2 || config->node[node].votes != 1)
-		return !cman_tool_fail("two_node set but votes not set to 1");
+		return cman_tool_refuse("two_node set but votes not set to 1");
 	config->two_node = 1;
 	config->expected_votes = 1;
 	return true;
@@ -42,18 +42,18 @@ static bool override_two_node(struct qd_config *config, uint32_t node)
 bool cman_tool_override(const struct cman_tool_options *o, struct qd_config *config, uint32_t node)
 {
 	if (o->no_config)
-		return !cman_tool_fail(
+		return cman_tool_refuse(
 			"-X is not supported, because corosync 3 needs the node list "
 			"in cluster.conf");
 	if (o->cluster)
 		(void)snprintf(config->cluster, sizeof(config->cluster), "%s", o->cluster);
 	if (config->quorumd_line && o->node_id > (int)QD_NODE_MAX)
-		return !cman_tool_fail("-N: with a quorum disk, the node ID must be from 1 to 64");
+		return cman_tool_refuse("-N: with a quorum disk, the node ID must be from 1 to 64");
 	if (o->node_id > 0)
 		config->node[node].node_id = (uint32_t)o->node_id;
 	for (uint32_t i = 0; i < config->node_count; i++) {
 		if (i != node && config->node[i].node_id == config->node[node].node_id)
-			return !cman_tool_fail(
+			return cman_tool_refuse(
 				"-N: another node in cluster.conf already has this ID");
 	}
 	if (o->votes >= 0)
@@ -63,7 +63,7 @@ bool cman_tool_override(const struct cman_tool_options *o, struct qd_config *con
 	if (o->port >= 0)
 		config->totem.port[0] = (uint32_t)o->port;
 	if (o->keyfile && strlen(o->keyfile) >= sizeof(config->totem.keyfile))
-		return !cman_tool_fail("-k: the path is too long");
+		return cman_tool_refuse("-k: the path is too long");
 	if (o->keyfile)
 		(void)snprintf(config->totem.keyfile, sizeof(config->totem.keyfile), "%s",
 			       o->keyfile);
@@ -76,13 +76,12 @@ bool cman_tool_override(const struct cman_tool_options *o, struct qd_config *con
 static void remark_options(const struct cman_tool_options *o, const struct qd_config *config)
 {
 	if (o->two_node && config->quorumd_line)
-		(void)cman_tool_fail("-2 is ignored because a quorum disk is configured");
+		cman_tool_note("-2 is ignored because a quorum disk is configured");
 	if (o->multicast)
-		(void)cman_tool_fail("-m %s is ignored because corosync 3 uses unicast",
-				     o->multicast);
+		cman_tool_note("-m %s is ignored because corosync 3 uses unicast", o->multicast);
 	if (o->loader && strcmp(o->loader, "xmlconfig") != 0)
-		(void)cman_tool_fail("-C %s is ignored; the configuration is always read from %s",
-				     o->loader, config_file());
+		cman_tool_note("-C %s is ignored; the configuration is always read from %s",
+			       o->loader, config_file());
 }
 
 /* ---- Checks ---- */
@@ -114,7 +113,7 @@ static bool validate(const struct cman_tool_options *o, struct cman_tool_conf *c
 	resolve(conf, node_id);
 	for (uint32_t i = 0; o->check != CHECK_NONE && i < conf->findings.count; i++) {
 		if (should_print(o, conf->findings.finding[i].severity))
-			(void)cman_tool_fail("%s", conf->findings.finding[i].text);
+			cman_tool_note("%s", conf->findings.finding[i].text);
 	}
 	return !conf->findings.errors || o->check != CHECK_FAIL;
 }
@@ -126,10 +125,10 @@ static void remark(const struct cman_tool_options *o, const struct cman_tool_con
 	remark_options(o, &conf->config);
 	for (uint32_t i = 0; i < conf->config.notice_count; i++) {
 		if (!conf->config.notice[i].corosync) /* the loop below prints the others */
-			(void)cman_tool_fail("%s", conf->config.notice[i].text);
+			cman_tool_note("%s", conf->config.notice[i].text);
 	}
 	for (uint32_t i = 0; i < conf->corosync.remark_count; i++)
-		(void)cman_tool_fail("%s", conf->corosync.remark[i]);
+		cman_tool_note("%s", conf->corosync.remark[i]);
 }
 
 /* Return the name or address at which corosync on the other nodes contacts this node. */
@@ -194,7 +193,7 @@ static bool load(const char *file, struct cman_tool_conf *ret)
 
 	ret->file = file;
 	if (config_load(file, &ret->config, error, sizeof(error)) != 0)
-		return !cman_tool_fail("%s", error);
+		return cman_tool_refuse("%s", error);
 	ret->has_device = ret->config.quorumd_line != 0;
 	ret->checksum = checksum(ret);
 	return true;
@@ -207,7 +206,7 @@ static bool generate(const struct cman_tool_options *o, struct cman_tool_conf *c
 
 	if (conf->has_device && !validate(o, conf, node_id))
 		return false;
-	return write_text(conf, error, sizeof(error)) || !cman_tool_fail("%s", error);
+	return write_text(conf, error, sizeof(error)) || cman_tool_refuse("%s", error);
 }
 
 bool cman_tool_conf_translate(const struct cman_tool_options *o, const char *file,
@@ -281,8 +280,7 @@ static int write_new(const struct cman_tool_options *o, const struct cman_tool_c
 		(void)unlink(COROSYNC_CONF_KEPT); /* usually does not exist */
 		error = link(COROSYNC_CONF, COROSYNC_CONF_KEPT) != 0 ? -errno : 0;
 		if (!error)
-			(void)cman_tool_fail(COROSYNC_CONF
-					     " has been saved as " COROSYNC_CONF_KEPT);
+			cman_tool_note(COROSYNC_CONF " has been saved as " COROSYNC_CONF_KEPT);
 	}
 	if (!error)
 		error = replace(text);
@@ -295,7 +293,7 @@ bool cman_tool_conf_prepare(const struct cman_tool_conf *conf)
 	const char *keyfile = conf->corosync.keyfile;
 
 	if (keyfile[0] && access(keyfile, R_OK) != 0)
-		return !cman_tool_fail(
+		return cman_tool_refuse(
 			"%s: %s; create the key with corosync-keygen and copy it to all nodes",
 			keyfile, strerror(errno));
 	(void)mkdir(LOG_DIRECTORY, 0755); /* it may exist; corosync reports any other error */
@@ -309,7 +307,7 @@ bool cman_tool_conf_install(const struct cman_tool_options *o, const struct cman
 	if (!cman_tool_conf_prepare(conf))
 		return false;
 	error = write_new(o, conf);
-	return !error || !cman_tool_fail(COROSYNC_CONF ": %s", strerror(-error));
+	return !error || cman_tool_refuse(COROSYNC_CONF ": %s", strerror(-error));
 }
 
 static int restore(const struct cman_tool_conf *conf)
@@ -326,6 +324,6 @@ void cman_tool_conf_restore(const struct cman_tool_conf *conf)
 	const int error = restore(conf);
 
 	if (error)
-		(void)cman_tool_fail("cannot restore the previous " COROSYNC_CONF ": %s",
-				     strerror(-error));
+		cman_tool_note("cannot restore the previous " COROSYNC_CONF ": %s",
+			       strerror(-error));
 }

@@ -48,8 +48,8 @@ static int shut_down(cman_handle_t handle, const struct cman_tool_options *o)
 		(void)cman_tool_service_stop(o, "qdiskd");
 	if (o->leave_removed) {
 		flags |= CMAN_SHUTDOWN_REMOVED;
-		(void)cman_tool_fail("remove does not lower the expected votes with corosync 3; "
-				     "delete this node from the other nodes' configuration");
+		cman_tool_note("remove does not lower the expected votes with corosync 3; "
+			       "delete this node from the other nodes' configuration");
 	}
 	if (cman_shutdown(handle, flags) == 0) {
 		if (had_qdiskd && !hands_over)
@@ -68,7 +68,7 @@ int cman_tool_leave(cman_handle_t handle, const struct cman_tool_options *o)
 	int corosync, code;
 
 	if (!o->leave_forced && cman_tool_pacemaker_runs()) {
-		(void)cman_tool_fail("Error leaving cluster: %s", cman_tool_error_text(EBUSY));
+		cman_tool_note("Error leaving cluster: %s", cman_tool_error_text(EBUSY));
 		return cman_tool_fail("Pacemaker is running; run 'systemctl stop pacemaker' first");
 	}
 	corosync = cman_tool_service_find("corosync");

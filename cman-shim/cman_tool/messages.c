@@ -37,14 +37,29 @@ int cman_tool_fail_errno(const char *what)
 	return cman_tool_fail("%s: %s", what, cman_tool_error_text(errno));
 }
 
+bool cman_tool_refuse(const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	message_print(format, args);
+	va_end(args);
+	return false;
+}
+
+bool cman_tool_refuse_errno(const char *what)
+{
+	return cman_tool_refuse("%s: %s", what, cman_tool_error_text(errno));
+}
+
 int cman_tool_fail_open(int error)
 {
 	if (error == EACCES)
 		return cman_tool_fail("Cannot open connection to cman, permission denied.");
-	(void)cman_tool_fail("Cannot open connection to cman, is it running ?");
+	cman_tool_note("Cannot open connection to cman, is it running ?");
 	if (error == ENOENT)
-		(void)cman_tool_fail("corosync is running without votequorum; add "
-				     "\"provider: corosync_votequorum\" to the quorum section of "
-				     "corosync.conf and restart corosync");
+		cman_tool_note("corosync is running without votequorum; add "
+			       "\"provider: corosync_votequorum\" to the quorum section of "
+			       "corosync.conf and restart corosync");
 	return EXIT_FAILURE;
 }

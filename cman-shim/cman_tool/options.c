@@ -33,10 +33,10 @@ static const struct {
 static bool add_name(struct cman_tool_options *o)
 {
 	if (strlen(optarg) > CMAN_TOOL_NAME_LEN)
-		return !cman_tool_fail("node name %s is longer than %d characters", optarg,
-				       CMAN_TOOL_NAME_LEN);
+		return cman_tool_refuse("node name %s is longer than %d characters", optarg,
+					CMAN_TOOL_NAME_LEN);
 	if (o->name_count == CMAN_TOOL_NAMES_MAX)
-		return !cman_tool_fail("maximum of %d node names allowed", CMAN_TOOL_NAMES_MAX);
+		return cman_tool_refuse("maximum of %d node names allowed", CMAN_TOOL_NAMES_MAX);
 	o->names[o->name_count++] = optarg;
 	return true;
 }
@@ -49,12 +49,12 @@ static bool set_number(int letter, int max, int *ret_value)
 	errno = 0;
 	value = strtol(optarg, &end, 10);
 	if (end == optarg || *end || errno)
-		return !cman_tool_fail("argument to %c (%s) is not an integer", letter, optarg);
+		return cman_tool_refuse("argument to %c (%s) is not an integer", letter, optarg);
 	if (value < 0)
-		return !cman_tool_fail("argument to %c cannot be negative", letter);
+		return cman_tool_refuse("argument to %c cannot be negative", letter);
 	if (value > max)
-		return !cman_tool_fail("argument to %c (%ld) must not exceed %d", letter, value,
-				       max);
+		return cman_tool_refuse("argument to %c (%ld) must not exceed %d", letter, value,
+					max);
 	*ret_value = (int)value;
 	return true;
 }
@@ -76,7 +76,7 @@ static bool set_check(struct cman_tool_options *o)
 
 	o->check = letter == 'f' ? CHECK_FAIL : letter == 'w' ? CHECK_WARN : CHECK_NONE;
 	return letter == 'f' || letter == 'w' || letter == 'n' ||
-	       !cman_tool_fail("argument to D (%s) must be fail, warn or none", optarg);
+	       cman_tool_refuse("argument to D (%s) must be fail, warn or none", optarg);
 }
 
 static bool set_cluster(struct cman_tool_options *o)
@@ -84,8 +84,8 @@ static bool set_cluster(struct cman_tool_options *o)
 	o->cluster = optarg;
 	if (strlen(optarg) <= MAX_CLUSTER_NAME_LEN)
 		return true;
-	return !cman_tool_fail("cluster name %s is longer than %d characters", optarg,
-			       MAX_CLUSTER_NAME_LEN);
+	return cman_tool_refuse("cluster name %s is longer than %d characters", optarg,
+				MAX_CLUSTER_NAME_LEN);
 }
 
 /* -r: a version number is ignored, because the configuration file has its own. */
@@ -93,8 +93,8 @@ static bool set_reload(struct cman_tool_options *o)
 {
 	o->reload = true;
 	if (optarg)
-		(void)cman_tool_fail("the number after -r is ignored; the version is taken from "
-				     "the configuration file");
+		cman_tool_note("the number after -r is ignored; the version is taken from "
+			       "the configuration file");
 	return true;
 }
 
@@ -162,7 +162,7 @@ static enum cman_tool_parse parse_option(struct cman_tool_options *o, int letter
 	if (letter == '?')
 		(void)fputs("Please use '-h' for usage.\n", stderr);
 	else if (letter == 'i' || letter == 'f')
-		(void)cman_tool_fail("unknown option: %c", letter);
+		cman_tool_note("unknown option: %c", letter);
 	else if (set_value(o, letter))
 		return PARSE_RUN;
 	return PARSE_ERROR;
@@ -174,11 +174,11 @@ static bool set_operation(struct cman_tool_options *o, const char *word)
 		if (strcmp(word, operations[i].word) != 0)
 			continue;
 		if (o->operation != OPERATION_NONE)
-			return !cman_tool_fail("can't specify two operations");
+			return cman_tool_refuse("can't specify two operations");
 		o->operation = operations[i].operation;
 		return true;
 	}
-	return !cman_tool_fail("unknown option %s", word);
+	return cman_tool_refuse("unknown option %s", word);
 }
 
 /* Handle "remove" and "force", the operands of `leave`. Return false for any other argument. */
@@ -202,9 +202,9 @@ static bool parse_operands(struct cman_tool_options *o, int argc, char **argv)
 			return false;
 	}
 	if (leave_operand && o->operation != OPERATION_LEAVE)
-		return !cman_tool_fail("unknown option %s", leave_operand);
+		return cman_tool_refuse("unknown option %s", leave_operand);
 	if (o->operation == OPERATION_NONE)
-		return !cman_tool_fail("no operation specified");
+		return cman_tool_refuse("no operation specified");
 	return true;
 }
 
@@ -223,7 +223,7 @@ static bool check_together(const struct cman_tool_options *o)
 	else if (o->port == 0)
 		wrong = "argument to p (0) must be a port from 1 to 65535";
 	if (wrong)
-		(void)cman_tool_fail("%s", wrong);
+		cman_tool_note("%s", wrong);
 	return !wrong;
 }
 

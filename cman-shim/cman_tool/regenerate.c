@@ -36,10 +36,10 @@ static bool corosync_accepts(const struct corosync_conf *conf)
 	bool passes;
 
 	if (error)
-		return !cman_tool_fail(CANDIDATE ": %s", strerror(-error));
+		return cman_tool_refuse(CANDIDATE ": %s", strerror(-error));
 	passes = candidate_passes();
 	(void)unlink(CANDIDATE); /* the next run would overwrite it */
-	return passes || !cman_tool_fail("'corosync -t' has not accepted the new configuration");
+	return passes || cman_tool_refuse("'corosync -t' has not accepted the new configuration");
 }
 
 /* Corosync would accept a loopback address, at which no other node can reach it. */
@@ -48,8 +48,8 @@ static bool names_are_reachable(const struct qd_config *config)
 	const struct hosts_loopback found = hosts_loopback_local(config);
 
 	return !found.name[0] ||
-	       !cman_tool_fail("/etc/hosts maps %s to %s; use its address in the cluster network",
-			       found.name, found.address);
+	       cman_tool_refuse("/etc/hosts maps %s to %s; use its address in the cluster network",
+				found.name, found.address);
 }
 
 static bool regenerate(const struct cman_tool_origin *origin)
@@ -64,9 +64,9 @@ static bool regenerate(const struct cman_tool_origin *origin)
 	if (!names_are_reachable(&conf.config) || !cman_tool_conf_prepare(&conf) ||
 	    !corosync_accepts(&conf.corosync) || !cman_tool_conf_install(&options, &conf))
 		return false;
-	(void)cman_tool_fail("regenerated " COROSYNC_CONF " from version %u of %s, "
-			     "without any options of 'cman_tool join'",
-			     conf.config.config_version, origin->file);
+	cman_tool_note("regenerated " COROSYNC_CONF " from version %u of %s, "
+		       "without any options of 'cman_tool join'",
+		       conf.config.config_version, origin->file);
 	return true;
 }
 

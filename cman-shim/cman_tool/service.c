@@ -133,7 +133,7 @@ static int run_program(const struct cman_tool_options *o, int limit_ms, const ch
 	pid_t pid;
 
 	if (o->debug)
-		(void)cman_tool_fail("running %s %s", program, first ? first : "");
+		cman_tool_note("running %s %s", program, first ? first : "");
 	(void)fflush(stdout); /* print our own output before the program's */
 	if (!error)
 		error = -posix_spawnp(&pid, program, NULL, NULL, (char *const *)argv, environ);
@@ -156,9 +156,9 @@ static bool systemd_runs(void)
 static int report(const char *what, const char *program, int error)
 {
 	if (error)
-		(void)cman_tool_fail("cannot %s %s: %s", what, program,
-				     error == -ECANCELED ? "see the messages above, or its log"
-							 : strerror(-error));
+		cman_tool_note("cannot %s %s: %s", what, program,
+			       error == -ECANCELED ? "see the messages above, or its log"
+						   : strerror(-error));
 	return error;
 }
 
@@ -179,7 +179,7 @@ int cman_tool_service_stop(const struct cman_tool_options *o, const char *progra
 	if (fd < 0)
 		return report("stop", program, error);
 	if (o->debug)
-		(void)cman_tool_fail("sending signal %d to %s", SIGTERM, program);
+		cman_tool_note("sending signal %d to %s", SIGTERM, program);
 	if (pidfd_kill(fd, SIGTERM) != 0 && errno != ESRCH)
 		error = -errno;
 	if (!error)
@@ -208,7 +208,7 @@ bool cman_tool_start_qdiskd(cman_handle_t handle, const struct cman_tool_options
 	if (cman_tool_service_start(o, "qdiskd") == 0) {
 		if (cman_tool_confirm(handle, device_is_registered, NULL, START_LIMIT_MS))
 			return true;
-		(void)cman_tool_fail("qdiskd has not registered the quorum device; see its log");
+		cman_tool_note("qdiskd has not registered the quorum device; see its log");
 	}
 
 	/* Otherwise systemd would keep restarting it. */

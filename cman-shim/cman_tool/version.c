@@ -34,7 +34,7 @@ static bool corosync_can_reload(const struct cman_tool_conf *conf)
 
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
 		if (!same_line(conf->previous, conf->corosync.text, keys[i]))
-			return !cman_tool_fail(
+			return cman_tool_refuse(
 				"Not reloading, a running cluster cannot change %s; let all nodes leave, and then join again",
 				keys[i] + 1);
 	}
@@ -59,7 +59,7 @@ static bool tally_take(cman_handle_t handle, const struct qd_config *config, str
 	int count;
 
 	if (cman_get_nodes(handle, sizeof(node) / sizeof(node[0]), &count, node) < 0)
-		return !cman_tool_fail_errno("cman_get_nodes failed");
+		return cman_tool_refuse_errno("cman_get_nodes failed");
 	for (const cman_node_t *n = node; n < node + count; n++) {
 		const struct qd_config_node *listed =
 			qd_config_node_of(config, (uint32_t)n->cn_nodeid);
@@ -69,7 +69,7 @@ static bool tally_take(cman_handle_t handle, const struct qd_config *config, str
 		else if (listed)
 			tally.has_absent_node = true;
 		else if (n->cn_member && n->cn_nodeid != 0)
-			return !cman_tool_fail(
+			return cman_tool_refuse(
 				"Not reloading, %s is a member, but its node ID %d is not in cluster.conf; let that node leave first",
 				n->cn_name, n->cn_nodeid);
 	}
@@ -97,14 +97,14 @@ static bool keeps_disk_votes(cman_handle_t handle, struct tally tally)
 	cman_extra_info_t info;
 
 	if (!cman_tool_info(handle, &info))
-		return !cman_tool_fail_errno("can't get the votes");
+		return cman_tool_refuse_errno("can't get the votes");
 	if (!tally.has_absent_node ||
 	    tally.node_votes - tally.member_votes < (uint32_t)info.ei_quorum)
 		return true;
-	return !cman_tool_fail("Not reloading, the members would lose quorum: the disk does not "
-			       "vote while absent nodes could be quorate with the previous "
-			       "configuration; start the stopped nodes first, with that "
-			       "configuration");
+	return cman_tool_refuse("Not reloading, the members would lose quorum: the disk does not "
+				"vote while absent nodes could be quorate with the previous "
+				"configuration; start the stopped nodes first, with that "
+				"configuration");
 }
 
 static bool keeps_members_and_quorum(cman_handle_t handle, const struct cman_tool_conf *conf)
@@ -120,11 +120,11 @@ static bool keeps_members_and_quorum(cman_handle_t handle, const struct cman_too
 	votes = tally.member_votes + (conf->has_device ? conf->params.votes : 0);
 	if (votes >= needed)
 		return keeps_disk_votes(handle, tally);
-	return !cman_tool_fail("Not reloading, the members%s would have only %u of the %u votes "
-			       "that quorum needs; start any stopped nodes first, or change the "
-			       "votes in %s",
-			       conf->has_device ? " and the quorum disk" : "", votes, needed,
-			       conf->file);
+	return cman_tool_refuse("Not reloading, the members%s would have only %u of the %u votes "
+				"that quorum needs; start any stopped nodes first, or change the "
+				"votes in %s",
+				conf->has_device ? " and the quorum disk" : "", votes, needed,
+				conf->file);
 }
 
 /* Read the new configuration. Return false, after printing the reason, if it must not be loaded. */
@@ -132,16 +132,16 @@ static bool check(cman_handle_t handle, const struct cman_tool_options *o,
 		  const cman_version_t *running, struct cman_tool_conf *ret_conf)
 {
 	if (cman_tool_conf_foreign())
-		return !cman_tool_fail(
+		return cman_tool_refuse(
 			"Not reloading, corosync.conf was not written by cman_tool; leave and join again to have it generated, or edit it and run 'corosync-cfgtool -R' and 'qdisk-tool reload'");
 	if (!cman_tool_conf_make(o, ret_conf) ||
 	    (ret_conf->has_device && !cman_tool_disk_is_usable(o)))
-		return !cman_tool_fail("Not reloading, configuration is not valid");
+		return cman_tool_refuse("Not reloading, configuration is not valid");
 	if (o->check == CHECK_FAIL && ret_conf->config.config_version <= running->cv_config)
-		return !cman_tool_fail(
+		return cman_tool_refuse(
 			"Not reloading, config version older or equal the running config");
 	if (!ret_conf->previous[0])
-		return !cman_tool_fail(
+		return cman_tool_refuse(
 			"Not reloading, the previous corosync.conf cannot be read; restore it, or leave and join again");
 	return corosync_can_reload(ret_conf) && keeps_members_and_quorum(handle, ret_conf);
 }
@@ -155,9 +155,9 @@ static bool reload_corosync(cman_handle_t handle, cman_version_t version)
 	if (cman_set_version(handle, &version) == 0)
 		return true;
 	if (errno == ENOENT)
-		return !cman_tool_fail(
+		return cman_tool_refuse(
 			"can't set version: corosync has refused the reload; see its log");
-	return !cman_tool_fail_errno("can't set version");
+	return cman_tool_refuse_errno("can't set version");
 }
 
 /*
@@ -202,7 +202,7 @@ static int confirm(cman_handle_t handle, cman_tool_effect_fn in_effect, const vo
 {
 	if (cman_tool_confirm(handle, in_effect, arg, CMAN_TOOL_CONFIRM_MS))
 		return EXIT_SUCCESS;
-	(void)cman_tool_fail(
+	cman_tool_note(
 		"the configuration is loaded, but not yet in effect; load it on the remaining nodes, and then run 'qdisk-tool status'");
 	return CMAN_TOOL_TIMED_OUT;
 }
