@@ -41,6 +41,15 @@ static void on_doctype(void *context, const xmlChar *name, const xmlChar *public
 	errx(1, "the input has a document type declaration");
 }
 
+static bool has_stopped(xmlParserCtxt *parser)
+{
+#if LIBXML_VERSION >= 21400
+	return xmlCtxtIsStopped(parser);
+#else
+	return parser->disableSAX;
+#endif
+}
+
 static xmlDoc *input_parse(void)
 {
 	xmlParserCtxt *parser = xmlNewParserCtxt();
@@ -53,7 +62,7 @@ static xmlDoc *input_parse(void)
 	doc = xmlCtxtReadFd(parser, STDIN_FILENO, NULL, NULL, PARSE_OPTIONS);
 
 	/* At one of its limits, libxml2 may stop and still return the start of the document. */
-	if (!doc || parser->disableSAX)
+	if (!doc || has_stopped(parser))
 		errx(1, "the input is not well-formed XML, or is too large");
 	xmlFreeParserCtxt(parser);
 	return doc;

@@ -12,13 +12,14 @@ privileges_needed
 command -v corosync > /dev/null || skip_all "corosync is not installed"
 
 # accepted FILE NODE: run "corosync -t" on the file as that node. In private namespaces, the host
-# names in the file resolve, the node has its addresses, and the key and the log directory exist.
+# names in the file resolve, the node has its addresses, and the key and the directories exist.
 accepted() {
 	# shellcheck disable=SC2016 # expanded inside
 	timeout 20 unshare --net --mount bash -euc '
 		file=$1 node=$2
 		mount -t tmpfs none /var/log
-		mkdir /var/log/cluster
+		mount -t tmpfs none /var/lib
+		mkdir /var/log/cluster /var/lib/corosync
 		i=1
 		echo "127.0.0.1 localhost" > "$3/hosts"
 		for name in $(sed -n "s/.*ring[0-9]*_addr: //p" "$file"); do

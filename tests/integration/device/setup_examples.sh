@@ -50,7 +50,7 @@ daemons_accept() {
 	node 1 unshare --ipc --pid --fork --kill-child --mount-proc "$PWD/../../lib/rig/no-sysrq.sh" bash -ec '
 		for dir in /run /dev/shm; do [ ! -d $dir ] || mount -t tmpfs none $dir; done
 		mount --bind "$0" /proc/partitions
-		printf "system {\nsched_rr: no\nmove_to_root_cgroup: no\nallow_knet_handle_fallback: yes\n}\n" |
+		printf "system {\nstate_dir: /run\nsched_rr: no\nmove_to_root_cgroup: no\nallow_knet_handle_fallback: yes\n}\n" |
 			cat /etc/corosync/corosync.conf - > /run/corosync.conf
 		corosync -f -c /run/corosync.conf &
 		until corosync-quorumtool -s 2> /dev/null | grep "^Expected votes: *3$"; do
