@@ -102,8 +102,11 @@ cman_tool_main := cman-shim/cman_tool/main.c
 qdisk-regenerate_main := cman-shim/cman_tool/regenerate.c
 fence_node_main := cman-shim/fence_node.c
 
-programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents qdisk-fence-helper qdisk-query-device qdisk-fencer-listener qdisk-setup-helper qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
+programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents \
+	qdisk-fence-helper qdisk-query-device qdisk-fencer-listener qdisk-setup-helper qdisk-redact \
+	qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
+scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib \
+	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -275,8 +278,14 @@ define lint_c
 	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
 		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
 endef
+shell_scripts = $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh \
+	$(addprefix tests/lib/rig/,fence_rig fence_switch ocf_web *_stand_in) \
+	$(addprefix tests/lib/tools/,run coverage days progress root privileged unprivileged) \
+	$(addprefix qdiskd/,*/qdisk-* io/*/qdisk-* tools/*/qdisk-*) \
+	$(addprefix qdiskd/packages/,pcs/qdisk-status pcs/qdisk-pcs *.sh *.bash html/build.sh) \
+	heuristics/* .ci/run))
 define lint_text
-	$(Q)printf '%s\n' $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh tests/lib/rig/fence_rig tests/lib/rig/fence_switch tests/lib/rig/ocf_web tests/lib/rig/*_stand_in heuristics/* qdiskd/*/qdisk-* qdiskd/io/*/qdisk-* qdiskd/tools/*/qdisk-* qdiskd/packages/pcs/qdisk-status qdiskd/packages/pcs/qdisk-pcs qdiskd/packages/*.sh qdiskd/packages/*.bash qdiskd/packages/html/build.sh)) $(addprefix tests/lib/tools/,run coverage days progress root privileged unprivileged) .ci/run | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)printf '%s\n' $(shell_scripts) | xargs -P $(cores) -n 8 shellcheck -x
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 	$(Q)tests/mutants/run.sh --check
 endef
