@@ -86,7 +86,7 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 
 # undefined.sh uses valgrind, which cannot run a program that has sanitizers.
 check_unit := $(unit_programs) $(if $(SANITIZE),,tests/unit/engine/undefined.sh) tests/lib/tools/run_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,layers libc docs page_edit bench_report mutants)
+check_text := $(patsubst %,tests/lint/%.sh,layers libc docs jobs page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh
 check_mutants := tests/mutants/run.sh
@@ -208,12 +208,15 @@ $T/sim-check: $T/sim tests/tests.mk
 traces: $T/sim
 	$(Q)$T/sim --write-traces tests/sim/traces
 
+check_machines := $(patsubst %,tests/system/machines/%.sh, \
+	sbd cluster_conf boot managed_cluster changes other_tools ordinary_days proxmox)
+
 # $(call on_debian,RELEASE): test the packages on freshly installed machines with systemd and this
 # Debian release. The first run takes ten minutes longer.
 define on_debian
 	$(Q)tests/lib/tools/packages.sh --machines
 	$(Q)$(as_root) tests/system/machines/build.sh $(1)
-	$(Q)$(as_root) RELEASE=$(1) TESTS_TELL=1 $(run) -t 3600 -j 2 $(addprefix tests/system/machines/,sbd.sh cluster_conf.sh boot.sh managed_cluster.sh changes.sh other_tools.sh ordinary_days.sh proxmox.sh)
+	$(Q)$(as_root) RELEASE=$(1) TESTS_TELL=1 $(run) -t 3600 -j 2 $(check_machines)
 endef
 .PHONY: check-debian13
 check-debian13:
@@ -257,6 +260,8 @@ ROUNDS ?= 10
 soak:
 	$(if $(filter-out model sim,$(or $(SOAK),all)),$(Q)tests/lib/tools/packages.sh --rig)
 	$(if $(SOAK),$(call parts,soak,$(SOAK)),$(whole_soak))
+# The scripts whose races need many rounds to show.
+with_races := $(wildcard $(addprefix tests/integration/cluster/,pacemaker/*.sh fencing/fence_races.sh fencing/sbd.sh))
 define whole_soak
 	$(Q)$(submake) check TESTS=mutants
 	$(Q)MODEL_SOAK=1 $(run) $(check_model)
@@ -265,7 +270,7 @@ define whole_soak
 	$(Q)$(submake) soak SOAK=random SECONDS=1800
 	$(call parts,soak,tasks days everyday pairs planned)
 	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
-	$(Q)$(submake) soak SOAK=rounds TESTS="$(wildcard tests/integration/cluster/pacemaker/*.sh tests/integration/cluster/fencing/fence_races.sh tests/integration/cluster/fencing/sbd.sh)"
+	$(Q)$(submake) soak SOAK=rounds TESTS="$(with_races)"
 	$(call parts,soak,reproducible sbuild)
 	$(Q)$(submake) check-debian13
 	$(call parts,soak,debian12)
@@ -279,8 +284,9 @@ endef
 
 # Run the simulator with fresh random seeds on all CPUs, for SECONDS seconds per campaign.
 define soak_sim
+	$(Q)tests/lib/tools/packages.sh --cross
 	$(Q)$(build) $T/sim
-	$(Q)PROCESSORS="arm64 ppc64el" $(run) tests/sim/processors.sh
+	$(Q)PROCESSORS="s390x arm64 ppc64el" $(run) tests/sim/processors.sh
 	$(Q)$T/sim --seeds fresh --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --adversary --jobs $$(nproc) --seconds $(SECONDS)
 	$(Q)$T/sim --seeds fresh --kind tasks --jobs $$(nproc) --seconds $(SECONDS)
@@ -366,9 +372,10 @@ endef
 # Run every cluster script, or those in TESTS, ROUNDS times. Stop after the first round that fails.
 round_scripts = $(or $(TESTS),$(filter-out %/random_faults.sh,$(check_cluster)) $(check_cman))
 define soak_rounds
+	$(Q)tests/lib/tools/packages.sh --all
 	$(Q)$(build) $(needs_cluster)
 	$(Q)for i in $$(seq $(ROUNDS)); do echo "round $$i"; \
-		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) $(round_scripts) || exit 1; done
+		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) -t 3600 -j 2 $(round_scripts) || exit 1; done
 endef
 
 # Build the Debian and RPM packages twice, and compare them.

@@ -18,13 +18,24 @@ jobs:
       matrix:
         make:
           - check TESTS=mutants
-          - check TESTS=tests/sim/processors.sh
-          - check TESTS=tests/integration/transient_faults/everyday.sh
+          - lint LINT=memory
+          - demo DEMO=failover
           - check-debian13
           - check-release
           - soak-vm
           - service SERVICE_KINDS=add
           - service SERVICE_KINDS=conf
+          - soak SOAK=rounds ROUNDS=1
+          - soak SOAK=everyday
+          - soak SOAK=model
+          - soak SOAK=sim
+          - soak SOAK=memory
+          - soak SOAK=cman
+          - soak SOAK=pairs
+          - soak SOAK=planned
+          - soak SOAK=reproducible
+          - soak SOAK=sbuild
+          - soak SOAK=debian12
           - soak SOAK=tasks
           - soak SOAK=days
           - soak SOAK=random SECONDS=1800

@@ -88,7 +88,8 @@ for configuration in ${names:-$(configurations)}; do
 			compare "$configuration" "$rule"
 		done
 	fi
-	[ -n "$names${MODEL_SOAK:-}" ] || [ -z "$(field_of "$configuration" Soak:)" ] || continue
+	[ -n "$names${MODEL_SOAK:-}" ] || [ -z "$(field_of "$configuration" Soak:)" ] ||
+		{ skip "$configuration" "long; runs weekly"; continue; }
 	prove "$configuration"
 	[ -z "$(field_of "$configuration" Progress:)" ] || show_progress "$configuration"
 	for goal in $(field_of "$configuration" Reaches:); do

@@ -119,7 +119,7 @@ row() {
 	FAIL) not_ok "$name" ;;
 	esac
 }
-row_long() { [ -z "${RIG_LONG:-}" ] || row "$@"; }
+row_long() { ! long_or_skip "$1" || row "$@"; }
 
 # row_play NAME MAY OWN COMMAND...: run the fault once, and set VERDICT and its reason WHY.
 row_play() {
@@ -262,7 +262,7 @@ some_shut_down() {
 
 gateway
 two_nodes
-if [ -n "${RIG_LONG:-}" ]; then
+if long_or_skip some_shut_down three_nodes clocks_and_disks pacemaker; then
 	some_shut_down
 	three_nodes
 	clocks_and_disks

@@ -86,7 +86,7 @@ lateness_end() {
 }
 
 # scenario_long NAME: run the scenario only if RIG_LONG is set, as in "make soak SOAK=rounds".
-scenario_long() { [ -z "${RIG_LONG:-}" ] || scenario "$1"; }
+scenario_long() { ! long_or_skip "$1" || scenario "$1"; }
 
 # This hook repairs the rig after a failed scenario, so that the next one does not fail as well. A
 # test script may override it.

@@ -26,6 +26,14 @@ skip() {
 	echo "ok $tap_count - $1 # SKIP $2"
 }
 
+# long_or_skip NAME...: succeed if RIG_LONG asks for the long tests. Otherwise count these as skipped.
+long_or_skip() {
+	local name
+	[ -z "${RIG_LONG:-}" ] || return 0
+	for name; do skip "$name" "long; runs weekly"; done
+	return 1
+}
+
 # retry_alone REASON...: a test has failed, possibly because the machine was busy. If tests/lib/tools/run
 # will run this script again alone, end it. Otherwise return: the caller must report the failure.
 # The caller must have printed what failed and saved its logs.

@@ -7,7 +7,7 @@
 # Except with --build, their services are neither started nor enabled. On other systems, it only names
 # the missing programs and libraries, and fails if there are any.
 #
-#	tests/lib/tools/packages.sh [--demo | --unit | --lint | --coverage | --all | --bench | --build | --deb | --machines | --html | --rig | --sbuild]
+#	tests/lib/tools/packages.sh [--demo | --unit | --lint | --coverage | --all | --bench | --cross | --build | --deb | --machines | --html | --rig | --sbuild]
 #
 #	--demo      for `make demo`: a compiler, libraries and corosync
 #	--unit      for `make check TESTS=...`: what is needed to build the tests
@@ -16,6 +16,7 @@
 #	--lint      for `make check` and `make lint`
 #	--coverage  for `make check` and `make coverage`
 #	--bench     for `make check`, and the solutions that `make bench` compares
+#	--cross     for `make soak SOAK=sim`
 #	--sbuild    for `make soak SOAK=sbuild`
 #	--deb       for `make deb`
 #	--html      for `make html`
@@ -60,6 +61,8 @@ case ${1:-} in
 --deb) want="$build build-essential debhelper libcmocka-dev $git" ;;
 --machines) want="$git mmdebstrap iproute2 util-linux mount bindfs" ;;
 --unit) want="$build libcmocka-dev libfuse3-dev" ;;
+--cross) want="$build libcmocka-dev qemu-user gcc-s390x-linux-gnu libc6-dev-s390x-cross
+	gcc-aarch64-linux-gnu libc6-dev-arm64-cross gcc-powerpc64le-linux-gnu libc6-dev-ppc64el-cross" ;;
 --html) want=mandoc ;;
 --rig) want= ;;
 --demo) want=$demo ;;
@@ -67,7 +70,7 @@ case ${1:-} in
 --lint) want="$test $clang clang-format clang-tidy cppcheck shellcheck" ;;
 --sbuild) want="$git dpkg-dev binutils mmdebstrap arch-test sbuild uidmap" ;;
 --coverage) want="$test $clang llvm acl" ;;
---all) want="$test $clang qemu-system-x86 cpio git systemd spin mmdebstrap tgt rpm rpm2cpio gcc-s390x-linux-gnu libc6-dev-s390x-cross qemu-user
+--all) want="$test $clang qemu-system-x86 cpio git systemd spin mmdebstrap tgt rpm rpm2cpio
 	prometheus chromium|chromium-browser" ;;
 *) want=$test ;;
 esac
@@ -81,7 +84,7 @@ fail() {
 
 # The demo and `make check` do what they can without these.
 case ${1:-} in
-'' | --unit | --demo | --build | --deb | --html | --lint) ;;
+'' | --cross | --unit | --demo | --build | --deb | --html | --lint) ;;
 *)
 	reason=$("$(dirname "$0")/privileged") ||
 		fail "The test clusters need root, namespaces and loop devices, but $reason." \
@@ -103,7 +106,7 @@ contents() {
 	libcorosync-common-dev) echo libcorosync_common.pc ;;
 	pacemaker-dev) echo pacemaker-fencing.pc ;;
 	libblkid-dev | libjson-c-dev | libcmocka-dev | libfuse3-dev) echo "$1" | sed 's/^lib//; s/-dev$/.pc/' ;;
-	libclang-rt-dev | libc6-dev-s390x-cross) ;;
+	libclang-rt-dev | libc6-dev-*-cross) ;;
 	lib*-dev) echo "${1%-dev}.pc" ;;
 	iproute2) echo ip ;;
 	procps) echo ps ;;
@@ -124,7 +127,7 @@ contents() {
 	nftables) echo nft ;;
 	qemu-system-x86) echo qemu-system-x86_64 ;;
 	qemu-user) echo qemu-s390x ;;
-	gcc-s390x-linux-gnu) echo s390x-linux-gnu-gcc ;;
+	gcc-*-linux-gnu) echo "${1#gcc-}-gcc" ;;
 	prometheus) echo promtool ;;
 	llvm) echo llvm-cov ;;
 	acl) echo setfacl ;;

@@ -155,14 +155,17 @@ watchdog_resets_vm_without_sysrq() {
 		not_before WATCHDOG "$(took_ms WATCHDOG)" 8500
 }
 
-[ $# -gt 0 ] || set -- self_fence_takes_under_a_second_with_hung_quorum_disk ${RIG_LONG:+
-	self_fence_takes_under_a_second_with_hung_root_disk
+long_stories=(self_fence_takes_under_a_second_with_hung_root_disk
 	self_fence_takes_under_a_second_with_all_disks_hung
 	self_fence_takes_under_a_second_with_hung_console
 	watchdog_resets_vm_without_sysrq
 	watchdog_resets_vm_with_hung_disk_if_reboot_is_denied
 	watchdog_resets_vm_when_daemon_is_stalled
-	clean_stop_disarms_watchdog_of_vm}
+	clean_stop_disarms_watchdog_of_vm)
+if [ $# = 0 ]; then
+	set -- self_fence_takes_under_a_second_with_hung_quorum_disk
+	! long_or_skip "${long_stories[@]}" || set -- "$@" "${long_stories[@]}"
+fi
 for story; do
 	began=$SECONDS
 	check "$story" "$story"

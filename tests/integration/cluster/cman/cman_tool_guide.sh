@@ -147,7 +147,7 @@ two_nodes_without_heuristics() {
 }
 
 two_nodes_of_the_guide 100 2100
-if [ -n "${RIG_LONG:-}" ]; then
+if long_or_skip two_nodes_without_heuristics three_nodes_all_but_one two_nodes_at_the_times_of_the_guide; then
 	two_nodes_without_heuristics
 	three_nodes_all_but_one
 	two_nodes_of_the_guide 1000 21000

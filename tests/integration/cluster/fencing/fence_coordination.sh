@@ -271,7 +271,7 @@ scenario master_is_fenced_on_demand_and_once
 scenario node_is_fenced_on_demand_while_no_daemon_runs
 conf_set fence=none
 conf_write
-if [ -n "${RIG_LONG:-}" ]; then
+if long_or_skip circular_fence_request_is_rejected_immediately; then
 	boot fence_qdisk
 	scenario circular_fence_request_is_rejected_immediately
 fi

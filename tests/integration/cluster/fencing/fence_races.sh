@@ -121,7 +121,7 @@ rebooted_loser_fences_winner_without_quorum_disk() {
 
 without="name=pcmk- model=none expected=2 fence=none"
 expect_two_sides
-if [ -n "${RIG_LONG:-}" ]; then
+if long_or_skip fence_race_kills_both_nodes_without_quorum_disk rebooted_loser_fences_winner_without_quorum_disk; then
 	# shellcheck disable=SC2086	# a list of words
 	rig_start 2 $without quorum_extra="two_node: 1"
 	races_configure

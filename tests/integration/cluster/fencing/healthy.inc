@@ -4,7 +4,8 @@
 # service comparison, with Pacemaker, fence_ipmilan, lagging BMCs, a web server and its client.
 #
 # Environment: KINDS  "add" for the cluster that 'qdisk-tool add-disk' configures, "none" for the same
-#                     cluster without a quorum disk, or both (default: add; both with RIG_LONG)
+#                     cluster without a quorum disk, "conf" for the guide's cluster.conf, or several of
+#                     these; see kinds_choose
 # shellcheck disable=SC2034,SC2046	# variables for the files below, and lists of nodes
 
 # shellcheck source=tests/integration/cluster/fencer.inc
@@ -18,8 +19,14 @@
 pacemaker_needed stonith_admin fence_ipmilan ipmitool ipmi_sim busybox
 RIG_PROGRAMS+=" fetch"
 
-KINDS=${KINDS:-add ${RIG_LONG:+none}}
 POWER_WAIT=0 TRANSPORT=knet
+
+# kinds_choose KIND...: unless KINDS is set, set it to "add", and with RIG_LONG to these kinds too.
+kinds_choose() {
+	[ -z "${KINDS:-}" ] || return 0
+	KINDS=add
+	! long_or_skip "${@/#/scenarios_of_kind_}" || KINDS+=" $*"
+}
 
 # cluster_replace KIND COUNT SERVICE_NODE: stop the previous cluster and make a new one, or bail out.
 cluster_replace() {

@@ -5,6 +5,7 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 cluster_enter "$@"
+kinds_choose none conf
 
 STALL_S=9  # longer than heartbeat_timeout and the token timeout
 PAUSE_S=60 # longer than vote_lifetime and the survivor lease together

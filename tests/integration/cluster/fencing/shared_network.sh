@@ -5,6 +5,7 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 cluster_enter "$@"
+kinds_choose none
 LUN=faulty
 
 # This outlasts the turns of both nodes in a fence race, and a request that the agent is still retrying.

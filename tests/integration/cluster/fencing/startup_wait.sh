@@ -9,6 +9,7 @@
 . "$(dirname "$0")/healthy.inc"
 export RIG_LIMIT=${RIG_LIMIT:-2300}
 cluster_enter "$@"
+kinds_choose none
 
 # A node that does not wait fences its peers within 20 seconds. WATCH_S also outlasts the short delay.
 WATCH_S=35 SHORT_DELAY_S=25

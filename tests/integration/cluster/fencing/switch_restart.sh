@@ -3,10 +3,10 @@
 # switch_restart.sh: the only switch of a pair restarts, while the quorum disk stays reachable. No node
 # may lose power, and the wait for the network must not outlast its reason. Needs FUSE. healthy.inc
 # describes the clusters; KINDS may name "add" and "conf".
-KINDS=${KINDS:-add ${RIG_LONG:+conf}}
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 cluster_enter "$@"
+kinds_choose conf
 LUN=faulty
 
 # This outlasts a request that a fence agent is still retrying.
@@ -97,10 +97,7 @@ scenario_reset() { rm -f "$RIG_ST/intact"; }
 
 # A scenario gets a new cluster if the previous one has cost a node.
 run() { pair_is_ready && scenario "$1"; }
-run_long() {
-	[ -z "${RIG_LONG:-}" ] || pair_is_ready
-	scenario_long "$1"
-}
+run_long() { ! long_or_skip "$1" || run "$1"; }
 
 for kind in $KINDS; do
 	run outage_of_20_seconds_resets_no_node

@@ -2,8 +2,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # plain_ping.sh: the cluster.conf that most users write has CMAN's default token, no timings, and a plain
 # ping as its heuristic. The node reboots if only it loses the router. healthy.inc describes the clusters.
-#
-# Environment: NODES  the size of the cluster (default: 2)
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/../fencing/healthy.inc"
 cluster_enter "$@"
@@ -49,8 +47,13 @@ node_that_loses_the_router_gives_up_the_service() {
 
 scenario_reset() { pings_pass; }
 
-cluster_replace conf "${NODES:-2}" 1
-scenario heuristic_passes
-scenario common_loss_of_the_router_changes_nothing
-scenario node_that_loses_the_router_gives_up_the_service
+trial() {
+	cluster_replace conf "$1" 1
+	scenario heuristic_passes
+	scenario common_loss_of_the_router_changes_nothing
+	scenario node_that_loses_the_router_gives_up_the_service
+}
+
+trial 2
+! long_or_skip scenarios_with_three_nodes || trial 3
 tap_done

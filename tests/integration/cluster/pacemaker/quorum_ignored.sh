@@ -55,7 +55,7 @@ scenario_reset() { :; }
 
 pair_boot
 scenario partition_keeps_the_master_that_the_delay_favors
-if [ -n "${RIG_LONG:-}" ]; then
+if long_or_skip partition_keeps_the_follower_that_the_delay_favors; then
 	rig_stop
 	pair_boot
 	scenario partition_keeps_the_follower_that_the_delay_favors

@@ -70,16 +70,15 @@ unfit_member_keeps_quorum_when_the_master_dies() {
 
 scenario_reset() { :; } # each scenario has its own cluster
 
-# case_run FUNCTION KIND:NODES:POLICY: FUNCTION is scenario or scenario_long.
-case_run() {
-	local nodes
-	IFS=: read -r kind nodes policy <<< "$2"
+if [ -z "${CASES:-}" ]; then
+	CASES=conf:3:stop
+	long_cases=(conf:3:freeze conf:4:stop conf:4:freeze add:3:stop add:4:freeze)
+	! long_or_skip "${long_cases[@]}" || CASES+=" ${long_cases[*]}"
+fi
+for each in $CASES; do
+	IFS=: read -r kind nodes policy <<< "$each"
 	diag "no-quorum-policy=$policy"
-	[ "$1" = scenario_long ] && [ -z "${RIG_LONG:-}" ] || cluster_replace "$kind" "$nodes" 2
-	"$1" unfit_member_keeps_quorum_when_the_master_dies
-}
-
-for each in ${CASES:-conf:3:stop}; do case_run scenario "$each"; done
-[ -n "${CASES:-}" ] ||
-	for each in conf:3:freeze conf:4:stop conf:4:freeze add:3:stop add:4:freeze; do case_run scenario_long "$each"; done
+	cluster_replace "$kind" "$nodes" 2
+	scenario unfit_member_keeps_quorum_when_the_master_dies
+done
 tap_done
