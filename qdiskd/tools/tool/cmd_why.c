@@ -423,7 +423,9 @@ static int records_read(const struct options *o, const struct why *why, struct t
 	timeline_free(&journal);
 	if (rc != TOOL_OK)
 		return rc;
-	timeline->storage = path[0] && !is_device(path) ? STORAGE_FILE : STORAGE_DEVICE;
+
+	/* A daemon that has started without its disk reports the label instead of a path. */
+	timeline->storage = path[0] == '/' && !is_device(path) ? STORAGE_FILE : STORAGE_DEVICE;
 	host_facts_add(&why->corosync, area, timeline);
 	now_finish_timeline(timeline, why->status, why->now_ms);
 	if (why->what == WHY_PAGE)

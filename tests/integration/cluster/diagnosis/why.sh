@@ -224,12 +224,26 @@ evicted_node_rejoins_without_a_reset() {
 		test(\"one cable, network adapter or switch carries both\"))"
 }
 
+# A daemon that starts without its LUN knows only the label, which is not the path of a file.
+lun_that_is_missing_at_the_start_is_not_taken_for_nfs() {
+	journal_start 2
+	begin
+	qdiskd_stop 2
+	lun_path 2 err rw
+	qdiskd_start 2
+	await 90 log_contains 2 "because qdiskd was started without it"
+	node_power_cut 1
+	await 180 why_advises 2 'Check the storage, the paths'
+}
+why_advises() { [[ $(node_exec "$1" "$RIG_BUILD/qdisk-tool" why --json --since 1h 2> /dev/null) == *"$2"* ]]; }
+
 [ $# != 0 ] || set -- successive_faults_are_explained_separately \
 	blackout_and_manual_confirmation_are_explained \
 	journal_is_used_while_the_disk_fails journal_is_used_while_the_disk_hangs \
 	journal_is_used_while_only_writes_fail state_of_hung_daemon_is_unknown \
 	end_of_the_lease_is_announced_and_explained crash_of_the_daemon_is_not_taken_for_a_reboot \
-	dead_master_is_replaced_and_reported_on_a_slow_disk evicted_node_rejoins_without_a_reset
+	dead_master_is_replaced_and_reported_on_a_slow_disk evicted_node_rejoins_without_a_reset \
+	lun_that_is_missing_at_the_start_is_not_taken_for_nfs
 for name; do
 	options=() # path_timeout shortens the lease, and outage mode would outlast it
 	[[ $name != *_lease_* ]] || options=('quorumd=path_timeout="15" outage_mode="0"')
