@@ -350,3 +350,19 @@ SCENARIO(late_probe_results_do_not_interrupt_a_turn)
 	sim_stage_wait(w, 50000);
 	EXPECT(!w->node[1].co.reported_quorate, "node 2 has a turn beside a pending operation");
 }
+
+/* The daemon counts the period from since_ms before it replaces the first results. */
+SCENARIO(wait_for_the_network_probes_once_per_period_and_is_no_turn)
+{
+	const struct qd_state *s = &w->node[0].d.engine.state;
+	uint32_t probe_id;
+
+	pair_waits(w, 1);
+	probe_id = s->outage.probe_id;
+	EXPECT(s->network_wait.since_ms + NETWORK_WAIT_MS + MERGE_MS == s->network_wait.until_ms,
+	       "the start of the wait is not recorded");
+	sim_stage_wait(w, 10 * QD_PROBE_PERIOD_MS);
+	EXPECT(s->outage.probe_id - probe_id <= 11, "the probes are repeated too often");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_OVER, 0, 0, 0) == 0,
+	       "a turn has run out during the wait");
+}

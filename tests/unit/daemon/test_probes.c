@@ -5,7 +5,7 @@
 
 #include "daemon_fixture.h"
 
-static unsigned pings;
+static unsigned pings, network_probes;
 static unsigned logins, race_logins, history_reads;
 
 void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
@@ -24,6 +24,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 {
 	(void)runner, (void)task, (void)now_ms;
 	pings += strcmp(name, FENCE_TASK_PROBE_PING) == 0;
+	network_probes += strcmp(name, FENCE_TASK_PROBE_NETWORK) == 0;
 	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
 	race_logins += strcmp(name, FENCE_TASK_PROBE_RACE) == 0;
 	history_reads += strcmp(name, FENCE_TASK_PROBE_HISTORY) == 0;
@@ -47,7 +48,7 @@ static void setup(void)
 	d.params.node_id = 1;
 	d.params.fencing = true;
 	clock_ms = 1000;
-	pings = 0;
+	pings = network_probes = 0;
 	logins = race_logins = history_reads = 0;
 }
 
@@ -335,4 +336,28 @@ TEST(wait_repeats_the_probe_of_the_network_and_replaces_its_results, wait_begins
 	is(d.engine.probe.results, QD_EXT_GATEWAY_SILENT);
 	recheck_ends("524288 answers", FENCE_SUCCEEDED);
 	is(d.engine.probe.results, QD_EXT_GATEWAY_ANSWERS);
+}
+
+TEST(recheck_keeps_all_its_findings_and_those_of_the_other_probes, wait_begins)
+{
+	d.probes.found.results |= QD_EXT_SERVING | QD_EXT_GATEWAY_ANSWERS;
+	race_lasts(5);
+	d.probes.recheck.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
+	d.probes.recheck.on_message(&d, FENCE_MSG_RESULT, "8388608 silent");
+	d.probes.recheck.done(&d, FENCE_SUCCEEDED, clock_ms);
+	is(d.engine.probe.results, QD_EXT_SERVING | QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT);
+}
+
+CASE(slow_recheck_is_not_started_twice, wait_begins, network_probes = 0, race_lasts(20),
+     is(network_probes, 1))
+CASE(recheck_of_an_earlier_stall_is_cancelled, wait_begins, race_lasts(5), traffic_stalls(),
+     assert_false(d.probes.recheck.running))
+
+TEST(race_neither_repeats_nor_changes_the_results_for_the_ranking, race_begins)
+{
+	traffic_stalls();
+	race_lasts(20);
+	assert_false(d.probes.recheck.running);
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	is(d.engine.probe.results, 0);
 }
