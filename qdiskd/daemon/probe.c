@@ -321,7 +321,7 @@ static uint32_t awaited_device(const struct qd_state *s)
 {
 	if (s->outage.race.rival)
 		return s->outage.race.fence_ms ? 0 : s->outage.race.rival;
-	if (!s->network_wait.until_ms || (s->partition.results & QD_EXT_CAN_FENCE))
+	if (!s->network_wait.active || (s->partition.results & QD_EXT_CAN_FENCE))
 		return 0;
 	return s->partition.probe_target;
 }
@@ -356,8 +356,7 @@ static void recheck_tick(struct daemon *d)
 	const struct qd_state *s = &d->engine.state;
 	struct probes *p = &d->probes;
 
-	if (!s->network_wait.until_ms || p->recheck.running ||
-	    p->recheck_id == s->outage.probe_id ||
+	if (!s->network_wait.active || p->recheck.running || p->recheck_id == s->outage.probe_id ||
 	    daemon_now_ms() < s->network_wait.since_ms + QD_PROBE_PERIOD_MS)
 		return;
 	p->recheck_id = s->outage.probe_id;

@@ -430,6 +430,18 @@ bool partition_bids_early(const struct qd_state *s)
 
 /* ---- The interface ---- */
 
+/* Return the peers that stay separated during the wait for the network even if they are not up. A node
+ * whose daemon restarts or steps down may still be healthy, and must not be fenced on the way. */
+static qd_mask awaited_peers(const struct qd_state *s)
+{
+	const struct qd_peer *m;
+
+	if (!s->network_wait.active || qd_count(peers(s)) != 1)
+		return 0;
+	m = peer_of(s, qd_lowest(peers(s)));
+	return m->timed_out || m->dead || peer_evicted(m) ? 0 : peers(s);
+}
+
 /* Update the set of separated nodes, and return those that have left since the previous cycle. A
  * node that has stopped, restarted or been fenced is no longer a rival. A daemon that has started
  * after the network failure learns of it from the nodes that Pacemaker has to fence, `unfenced`. */
@@ -439,7 +451,7 @@ static qd_mask separated_update(struct qd_state *s, qd_mask unfenced)
 	const qd_mask left = p->members & ~s->cs.members & s->up;
 
 	p->separated |= unfenced & eligible_peers(s);
-	p->separated = (p->separated | left) & s->up & ~s->cs.members;
+	p->separated = (p->separated | left) & (s->up | awaited_peers(s)) & ~s->cs.members;
 	for_each_node (id, p->separated) {
 		if (peer_fenced(peer_of(s, id)) || peer_fabric_fenced(peer_of(s, id)))
 			p->separated &= ~qd_bit(id);

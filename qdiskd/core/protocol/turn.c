@@ -21,6 +21,9 @@
  * may be able to fence although it fails every probe. */
 #define NETWORK_WAIT_MS 300000u
 
+/* The time within which a gateway or a fence device answers a ping. */
+#define PING_MS 1000u
+
 /* ---- The wait for the network ---- */
 
 static bool network_answers(const struct qd_state *s)
@@ -28,14 +31,36 @@ static bool network_answers(const struct qd_state *s)
 	return partition_nodes_with(s, QD_EXT_CAN_FENCE | QD_EXT_GATEWAY_ANSWERS) != 0;
 }
 
-/* Return true if this node should wait for the network. Silence alone proves nothing, because many
- * gateways and fence devices ignore pings. */
+/* Record from when until when neither node had a network. Silence alone does not begin that time,
+ * because many gateways and fence devices ignore pings. Carrier alone does not end it, because a
+ * switch raises its links before it forwards. */
+static void silence_track(struct qd_state *s, uint64_t now_ms)
+{
+	struct qd_network_wait *wait = &s->network_wait;
+
+	if (network_answers(s))
+		return;
+	if (!wait->silent_from_ms && partition_nodes_with(s, QD_EXT_NO_CARRIER) == s->params.nodes)
+		wait->silent_from_ms = now_ms;
+	if (wait->silent_from_ms && now_ms <= wait->silent_from_ms + NETWORK_WAIT_MS)
+		wait->silent_to_ms = now_ms;
+}
+
+/* Return true if this separated node should wait for the network, or for corosync to notice its return. */
 static bool network_wait_applies(const struct qd_state *s, const struct qd_input *in)
 {
+	const struct qd_network_wait *wait = &s->network_wait;
+	const uint64_t prompt_ms = PING_MS + 2 * (uint64_t)s->longest_interval_ms;
+
 	/* The wait costs quorum, which must not stop a service or reset the node. */
 	if (qd_count(s->params.nodes) != 2 || !in->probe.progress.freezes)
 		return false;
-	return partition_nodes_with(s, QD_EXT_NO_CARRIER) == s->params.nodes && !network_answers(s);
+	if (!wait->silent_from_ms)
+		return false;
+
+	/* A prompt answer shows that only a direct cable has failed. After a late one, the switch may
+	 * have returned just too late to prevent the partition. */
+	return !network_answers(s) || wait->silent_to_ms - wait->silent_from_ms >= prompt_ms;
 }
 
 /* Withhold the vote while the only switch of a pair restarts. Pacemaker's request would keep retrying,
@@ -44,27 +69,24 @@ static bool network_wait_applies(const struct qd_state *s, const struct qd_input
 static void network_wait_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_network_wait *wait = &s->network_wait;
-	const uint64_t merged_ms = in->now_ms + s->params.token_ms + s->params.consensus_ms;
 
-	if (!s->partition.separated) {
+	if (!s->partition.nodes || (wait->settled && !s->partition.separated))
 		*wait = (struct qd_network_wait){ 0 };
+	if (s->partition.nodes)
+		silence_track(s, in->now_ms);
+	if (!s->partition.separated)
 		return;
-	}
 
 	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way. */
 	wait->settled = wait->settled || is_cast_here(s);
-	if (!wait->settled && network_wait_applies(s, in))
-		*wait = (struct qd_network_wait){ .settled = true,
-						  .since_ms = in->now_ms,
-						  .until_ms = merged_ms + NETWORK_WAIT_MS };
-	if (!wait->until_ms)
+	if (!wait->settled && network_wait_applies(s, in)) {
+		wait->settled = wait->active = true;
+		wait->since_ms = in->now_ms;
+	}
+	if (!wait->active)
 		return;
-
-	/* Carrier alone does not count, because a switch raises its links before it forwards. */
-	if (network_answers(s) && merged_ms < wait->until_ms)
-		wait->until_ms = merged_ms;
-	if (in->now_ms >= wait->until_ms) {
-		wait->until_ms = 0;
+	if (in->now_ms >= wait->silent_to_ms + s->params.token_ms + s->params.consensus_ms) {
+		wait->active = false;
 		partition_rank_again(s, out);
 	} else if (in->now_ms >= wait->next_probe_ms) {
 		wait->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
@@ -160,7 +182,7 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	uint32_t successor;
 
 	network_wait_step(s, in, out);
-	if (s->role != QD_STATE_MASTER || s->partition.successor || s->network_wait.until_ms) {
+	if (s->role != QD_STATE_MASTER || s->partition.successor || s->network_wait.active) {
 		*turn = (struct qd_turn){ 0 };
 		return;
 	}

@@ -135,7 +135,7 @@ static bool forbidden(const struct qd_state *s, uint64_t now_ms, enum qd_vote_re
 		*reason = QD_REASON_SPLIT_DISK;
 	else if (!s->guard.disk_in_use)
 		*reason = QD_REASON_FRESH_DISK;
-	else if (s->network_wait.until_ms)
+	else if (s->network_wait.active)
 		*reason = QD_REASON_NETWORK_WAIT;
 	else if (s->partition.successor)
 		*reason = QD_REASON_BETTER_PARTITION;

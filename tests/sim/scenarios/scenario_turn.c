@@ -273,13 +273,7 @@ SCENARIO(wait_for_the_network_ends_after_five_minutes)
 {
 	pair_waits(w, 1);
 	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
-	expect_takeover_by_node_2(w, NETWORK_WAIT_MS + 2 * MERGE_MS - 21000);
-}
-
-SCENARIO(wait_for_the_network_is_not_repeated_in_one_partition)
-{
-	pair_waits(w, 1);
-	EXPECT(fencing_begins_within(w, NETWORK_WAIT_MS), "the wait has not ended");
+	expect_takeover_by_node_2(w, NETWORK_WAIT_MS + MERGE_MS - 21000);
 }
 
 SCENARIO(death_of_the_peer_ends_the_wait_for_the_network)
@@ -290,6 +284,46 @@ SCENARIO(death_of_the_peer_ends_the_wait_for_the_network)
 		EXPECT(fencing_begins_within(w, 20000), "the survivor still waits");
 		expect_winner(w, 2 - victim);
 	}
+}
+
+SCENARIO(restart_of_a_daemon_does_not_end_the_wait_for_the_network)
+{
+	for (uint32_t i = 0; i < 4; i++) {
+		struct sim_node *n = &w->node[i % 2];
+
+		pair_waits(w, 1);
+		if (i < 2)
+			sim_daemon_stop(w, n);
+		else
+			sim_daemon_kill(w, n);
+		EXPECT(!fencing_begins_within(w, 2000), "the peer of the stopped daemon fences");
+		sim_push(w, w->now, SIM_EV_DAEMON, n->index, 0, n->power_gen);
+		EXPECT(!fencing_begins_within(w, 60000), "a node fences without a network");
+		EXPECT(sim_awake(n), "the daemon has not restarted");
+	}
+}
+
+/* Fail the network. After `silent_ms`, a probe that has been running all along reaches a device. */
+static void device_answers_before_the_separation(struct sim_world *w, uint32_t silent_ms)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, silent_ms);
+	w->node[0].group = 0;
+	w->node[0].d.engine.probe.results |= QD_EXT_CAN_FENCE;
+}
+
+SCENARIO(switch_that_returns_just_before_the_separation_resets_no_node)
+{
+	device_answers_before_the_separation(w, 5000);
+	EXPECT(!fencing_begins_within(w, MERGE_MS - 500), "corosync has no time to merge");
+	EXPECT(fencing_begins_within(w, 500 + HANDOVER_MS), "the wait has not ended");
+}
+
+SCENARIO(pair_with_a_direct_cable_does_not_wait_for_a_ping_that_takes_a_moment)
+{
+	device_answers_before_the_separation(w, 2000);
+	EXPECT(fencing_begins_within(w, MERGE_MS - 1000), "the nodes wait for the network");
 }
 
 SCENARIO(disk_that_hangs_during_the_wait_for_the_network_resets_no_node)
@@ -359,7 +393,7 @@ SCENARIO(wait_for_the_network_probes_once_per_period_and_is_no_turn)
 
 	pair_waits(w, 1);
 	probe_id = s->outage.probe_id;
-	EXPECT(s->network_wait.since_ms + NETWORK_WAIT_MS + MERGE_MS == s->network_wait.until_ms,
+	EXPECT(s->network_wait.since_ms > s->network_wait.silent_from_ms,
 	       "the start of the wait is not recorded");
 	sim_stage_wait(w, 10 * QD_PROBE_PERIOD_MS);
 	EXPECT(s->outage.probe_id - probe_id <= 11, "the probes are repeated too often");

@@ -294,7 +294,7 @@ static void wait_begins(void)
 	traffic_stalls();
 	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
 	d.engine.state.network_wait =
-		(struct qd_network_wait){ .since_ms = clock_ms, .until_ms = clock_ms + 300000 };
+		(struct qd_network_wait){ .since_ms = clock_ms, .active = true };
 	d.engine.state.outage.probe_id = 1;
 	probes_tick(&d);
 }
@@ -312,7 +312,7 @@ TEST(wait_shares_the_probe_and_the_login_limit_of_the_race, wait_begins)
 CASE(wait_stops_probing_a_device_that_has_answered, wait_begins,
      d.engine.state.partition.results = QD_EXT_CAN_FENCE, race_lasts(70),
      is(race_logins + pings, 0))
-CASE(end_of_the_wait_frees_the_device, wait_begins, d.engine.state.network_wait.until_ms = 0,
+CASE(end_of_the_wait_frees_the_device, wait_begins, d.engine.state.network_wait.active = false,
      probes_tick(&d), assert_false(d.probes.race.running))
 
 /* One period passes, and the repeated probe of the network ends in this way. */

@@ -60,6 +60,9 @@ outage_of_90_seconds_resets_no_node() { outage_is_harmless 90; }
 disk_hangs() { disk_path "1 2" hang rw && disk_was_hit 1; }
 disk_that_fails_during_the_wait_resets_no_node() { outage_is_harmless 40 disk_hangs; }
 
+daemon_restarts() { qdiskd_stop 1 && qdiskd_start 1; }
+restart_of_qdiskd_during_the_wait_resets_no_node() { outage_is_harmless 30 daemon_restarts; }
+
 n2_takes_over() {
 	rm "$RIG_ST/intact"
 	cable_up 2
@@ -103,6 +106,7 @@ for kind in $KINDS; do
 	run outage_of_20_seconds_resets_no_node
 	run_long outage_of_40_seconds_resets_no_node
 	run_long outage_of_90_seconds_resets_no_node
+	run_long restart_of_qdiskd_during_the_wait_resets_no_node
 	run_long disk_that_fails_during_the_wait_resets_no_node
 	run peer_replaces_a_node_with_a_dead_port_although_its_device_fails_every_probe
 	run_long peer_replaces_a_node_with_a_dead_port_although_no_gateway_answers
