@@ -43,6 +43,13 @@ TEST(all_devices_are_turned_off_before_any_is_turned_on, agents_setup)
 	has(notes, "\nfence n2 success\n");
 }
 
+/* The delay decides a race to fence. It would only keep the node off for longer afterward. */
+CASE(delay_applies_to_off_but_not_to_on, agents_setup,
+     is(fence_2("psu=1\ndelay=5,psu=2"), QD_FENCE_SUCCESS),
+     assert_string_equal(calls(), OFF("psu=1 delay=5") OFF("psu=2") ON("psu=1") ON("psu=2")))
+CASE(delay_applies_to_a_reboot, agents_setup, is(fence_2("a=1\ndelay=5"), QD_FENCE_SUCCESS),
+     assert_string_equal(calls(), "a=1 delay=5 nodename=n2 n2/2\n"))
+
 TEST(explicit_off_actions_run_before_explicit_on_actions, agents_setup)
 {
 	assert_int_equal(
