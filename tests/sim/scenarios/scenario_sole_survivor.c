@@ -61,6 +61,18 @@ SCENARIO(sole_survivor_loses_its_vote_when_the_lease_expires)
 	       "it keeps its vote for another time than its lease");
 }
 
+SCENARIO(short_path_timeout_limits_the_survivor_lease)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+	uint32_t seconds;
+
+	s.path_timeout_ms = 20000;
+	alone(w, &s);
+	hangs(w, &w->node[0], 600);
+	seconds = stays_quorate(w, 0, 100);
+	EXPECT(seconds >= 18 && seconds <= 20, "its vote does not end at path_timeout");
+}
+
 /* The two nodes can communicate, so they are quorate without the disk's vote. */
 SCENARIO(sole_survivor_keeps_quorum_when_a_node_joins_its_membership)
 {

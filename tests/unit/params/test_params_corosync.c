@@ -70,6 +70,8 @@ TEST(device_votes_are_required_if_a_node_has_more_than_one_vote, three)
 
 CASE(device_votes_default_to_the_value_in_corosync, three, cs_config.device_votes = 1,
      cs_config.expected_votes = 4, assert_accepted(), is(params.votes, 1))
+CASE(configured_device_votes_apply_if_corosync_is_not_running, three, cs_config.known = false,
+     config.votes = 1, assert_accepted(), is(params.votes, 1), is(params.expected, 4))
 CASE(device_votes_of_0_are_rejected, three, config.votes = 0,
      assert_rejected(FILE_NAME ":7", "votes", "value 0", "1 to 255"))
 CASE(device_votes_of_corosync_override_cluster_conf, three, config.votes = 1, assert_accepted(),

@@ -7,6 +7,8 @@
 
 CASE(bid_starts_after_upgrade_wait, first_of_3, cycles(UPGRADE_WAIT - 1), assert_false(bidding()),
      cycle(), assert_true(bidding()))
+CASE(larger_upgrade_wait_delays_the_bid, first_of_3, m.s.params.timings.upgrade_wait = 5, cycles(4),
+     assert_false(bidding()), cycle(), assert_true(bidding()))
 CASE(node_does_not_bid_if_lower_id_runs_in_its_partition, second_of_3, cycles(5 * MASTER_WAIT),
      is(m.logged[QD_LOGMSG_BID], 0))
 CASE(node_bids_if_lower_id_is_still_initializing, second_of_3, peer(1)->state = QD_STATE_INIT,

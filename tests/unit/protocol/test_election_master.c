@@ -9,6 +9,8 @@ CASE(bidder_with_all_acks_becomes_master_after_master_wait, first_of_3, run_unti
      cycles(MASTER_WAIT - 1), is(m.s.role, QD_STATE_RUN), cycle(), is(m.s.role, QD_STATE_MASTER),
      is(m.logged[QD_LOGMSG_MASTER], 1), is(written()->message, QD_MSG_NONE),
      is(written()->state, QD_STATE_MASTER))
+CASE(larger_master_wait_delays_the_new_master, first_of_3, m.s.params.timings.master_wait = 6,
+     run_until_bid(), cycles(5), is(m.s.role, QD_STATE_RUN), cycle(), is(m.s.role, QD_STATE_MASTER))
 CASE(new_and_lost_master_are_each_logged_once, first_of_3, peer_is_master(3, 7), cycles(5),
      is(m.logged[QD_LOGMSG_MASTER_IS], 1), is(m.logmsg[QD_LOGMSG_MASTER_IS].node, 3),
      peer(3)->state = QD_STATE_NONE, cycles(5), is(m.logged[QD_LOGMSG_MASTER_LOST], 1),

@@ -310,7 +310,9 @@ CASE(new_incarnation_of_evicted_peer_is_not_undead, master_fencing_node_3, reset
 /* ---- Kill ---- */
 
 CASE(peer_is_evicted_but_not_killed_without_allow_kill, master, m.s.params.allow_kill = false,
-     stop_heartbeats(3, TKO + 1), is(m.kills, 0), is(m.evicted, qd_bit(3)))
+     stop_heartbeats(3, 3 * TKO), is(m.kills, 0), is(m.evicted, qd_bit(3)))
+CASE(evicted_peer_is_killed_with_allow_kill, master, stop_heartbeats(3, 3 * TKO),
+     is(m.killed, qd_bit(3)))
 CASE(master_of_64_nodes_evicts_and_fences_63_in_one_step, NULL, cluster_of(1, QD_NODE_MAX),
      peers_are(~(qd_mask)1, QD_STATE_RUN), m.acking = ~(qd_mask)1, until_it_runs(),
      cycles(UPGRADE_WAIT + MASTER_WAIT + 2), m.heartbeating = 0, cycles(TKO + 1),

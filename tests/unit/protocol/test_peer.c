@@ -16,6 +16,9 @@ TEST(peer_is_not_up_after_tko_up_heartbeats, fresh)
 CASE(peer_is_up_after_more_than_tko_up_heartbeats, fresh, cycle(),
      peers_are(qd_bit(3), QD_STATE_RUN), cycles(TKO_UP + 1), assert_true(peer_state(3)->up),
      is(m.logged[QD_LOGMSG_NODE_UP], 1))
+CASE(larger_tko_up_needs_more_heartbeats, fresh, m.s.params.timings.tko_up = 5, cycle(),
+     peers_are(qd_bit(3), QD_STATE_RUN), cycles(5), assert_false(peer_state(3)->up), cycle(),
+     assert_true(peer_state(3)->up))
 CASE(initializing_peer_with_heartbeats_is_up, fresh, peers_are(qd_bit(3), QD_STATE_INIT),
      cycles(TKO_UP + 2), assert_true(peer_state(3)->up))
 CASE(peer_in_state_none_is_not_up_despite_heartbeats, fresh, peers_are(qd_bit(3), QD_STATE_NONE),

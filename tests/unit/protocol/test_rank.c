@@ -24,6 +24,8 @@ TEST(node_with_low_score_steps_down_once_ranks_are_stable, follower)
 	assert_int_equal(m.logged[QD_LOGMSG_SCORE_INSUFFICIENT], 1);
 }
 
+CASE(min_score_can_require_more_than_a_majority, follower, m.s.params.min_score = 3,
+     m.in.score_max = 3, m.in.score = 2, cycles(SETTLE + 1), is(m.s.role, QD_STATE_NONE))
 CASE(master_with_low_score_steps_down, master, m.in.score = 0, cycles(SETTLE + 1),
      is(m.s.role, QD_STATE_NONE), is(m.s.vote.state, QD_VOTE_HELD))
 CASE(node_with_low_score_keeps_running_if_all_scores_are_low, follower, score_is_low(1),
@@ -87,6 +89,9 @@ static void reboots(void)
 
 CASE(score_reboot_waits_until_healthy_master_has_taken_over, reboots, m.in.score = 0,
      cycles(2 * SETTLE), is(m.self_fence, -1), cycles(2), is(m.self_fence, QD_SELF_FENCE_SCORE))
+
+CASE(score_reboot_is_skipped_unless_configured, follower, m.in.score = 0, cycles(10 * SETTLE),
+     is(m.s.role, QD_STATE_NONE), is(m.self_fence, -1))
 
 CASE(score_reboot_waits_for_heartbeat_of_master, reboots, m.in.score = 0, cycles(2 * SETTLE),
      m.heartbeating = qd_bit(3), cycles(2), is(m.self_fence, -1))
