@@ -81,6 +81,16 @@ CASE(run_is_killed_at_the_default_timeout, setup, heuristics_tick(&d),
 CASE(run_is_killed_at_the_configured_timeout, NULL, configure(7000), heuristics_tick(&d),
      is(command.deadline_ms, 7000))
 
+TEST(each_heuristic_runs_its_own_program, setup)
+{
+	d.config.heuristic[d.config.heuristic_count++] = d.config.heuristic[0];
+	strcpy(d.config.heuristic[1].program, "second");
+	qd_score_init(&d.score, &d.config, &d.params, clock_ms);
+	heuristics_tick(&d);
+	is(starts, 2);
+	assert_string_equal(command.shell, "second");
+}
+
 /* The first failure takes 1.5 of the three intervals. */
 TEST(failing_heuristic_gets_only_the_rest_of_its_tko_until_it_is_down, setup)
 {

@@ -245,6 +245,11 @@ TEST(request_replaces_an_unrequested_operation, news_only_begins)
 	has(calls(), "fence_test");
 }
 
+CASE(fence_pacemaker_skips_the_methods, setup, config.fence = QD_FENCE_PACEMAKER, with_a_method(),
+     begin(), ends(QD_FENCE_SUCCESS), has(calls(), "--reboot"), lacks(calls(), "fence_test"))
+CASE(fence_agents_does_not_fall_back_to_pacemaker, setup, config.fence = QD_FENCE_AGENTS, begin(),
+     ends(QD_FENCE_UNDEFINED), lacks(calls(), "--reboot"))
+
 /* The node might stay off if its agent were killed. */
 TEST(news_does_not_interrupt_a_running_method, setup)
 {

@@ -89,6 +89,10 @@ legacy_28_stop_at_any_instant_is_clean() {
 	node_on 3
 }
 
+status_file_is_written_without_a_reload() {
+	await 15 node_exec 3 grep -qs "^Node ID: 3" /run/first.status
+}
+
 # Print the pid of n3's daemon, which runs in the background as a service script starts it.
 daemonized_pid() { node_exec 3 cat /run/qdiskd.pid 2> /dev/null; }
 daemonized_gone() { [ -z "$(daemonized_pid)" ] && refute node_exec 3 kill -0 "$1" 2> /dev/null; }
@@ -162,9 +166,10 @@ second_instance_reports_running_daemon_and_exits_0() {
 }
 
 # The startup wait must be over before the rule for a fresh disk shows.
-cluster_start 3 quorumd='startup_fence_delay="2"'
+cluster_start 3 quorumd='startup_fence_delay="2" status_file="/run/first.status"'
 scenario first_node_is_quorate_once_others_are_confirmed_off
 scenario nodes_that_join_become_quorate_with_the_device_votes
+scenario status_file_is_written_without_a_reload
 scenario lun_shows_one_master_and_two_running
 scenario cman_tool_shows_the_quorum_device
 scenario master_stopped_cleanly_hands_over
