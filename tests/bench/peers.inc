@@ -58,6 +58,24 @@ peer_qdisk_short_token() {
 	node_exec 1 qdisk-tool set token=1500 --yes
 }
 
+# The cluster.conf of the README, with its long token and Pacemaker's fence device. It is measured only
+# if BENCH_PEERS names it, because its timeouts are not comparable with the others.
+peer_readme() {
+	local n
+	without_disk
+	router_start
+	mkqdisk_in 1 -y -c /dev/qlun -l alpha
+	fence_device | service_configure no-quorum-policy=freeze
+	for n in 1 2; do
+		packages_install $n
+		sed -n "/^    <cluster /,/<\/cluster>/ { s/192.0.2.254/$ROUTER/; s|/cluster/authkey|/corosync/authkey|; p }" \
+			"$RIG_DIR/../../../README" | cluster_conf_install $n
+		node_join $n
+	done
+	pacemaker_start_in_order
+	for n in 1 2; do await 180 status_is $n '"\(.master) \(.safe)"' "1 true"; done
+}
+
 # peer_two_node [name=value...]: the arguments are parameters of the fence device. Without a delay,
 # both nodes can fence each other at once in a network partition.
 peer_two_node() {
