@@ -104,7 +104,8 @@ void qd_score_change(struct qd_score *score, const struct qd_config *from,
 
 /**
  * Select a heuristic that is due, and mark it as running. Call this until it returns -1. The caller
- * must start each selected heuristic, kill it after its limit_ms, and report its outcome with qd_score_ended().
+ * must start each selected heuristic, kill it after its limit_ms, and report its outcome with
+ * qd_score_ended().
  *
  * @return the heuristic's index in the configuration, or -1 if none is due
  */

@@ -4,8 +4,8 @@
  * An insufficient score is relative. A node steps down only in favor of a higher-ranked running
  * node, so a heuristic that fails on all nodes does not stop the cluster. Here "running" means
  * QD_STATE_RUN or QD_STATE_MASTER; a node that steps down keeps writing heartbeats in
- * QD_STATE_NONE, and may keep the vote; see keeps_vote(). These ranks are separate from the ranking of partitions in
- * qdiskd/core/protocol/partition.c. See qdisk-protocol(7), "Score" and "Startup".
+ * QD_STATE_NONE, and may keep the vote; see keeps_vote(). These ranks are separate from the ranking
+ * of partitions in qdiskd/core/protocol/partition.c. See qdisk-protocol(7), "Score" and "Startup".
  */
 #include "internal.h"
 #include "qd_score.h"
