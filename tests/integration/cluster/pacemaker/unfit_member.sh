@@ -51,7 +51,7 @@ unfit_member_keeps_quorum_when_the_master_dies() {
 	await 30 why_names_the_heuristic
 	fit=$(others "$unfit" | tr ' ' '\n' | grep -vx "$master" | tail -n 1)
 	for n in $(others "$unfit"); do
-		[ "$n" != "$master" ] && [ "$n" != "$fit" ] || continue
+		case $n in "$master" | "$fit") continue ;; esac
 		server=$(server_pid "$master")
 		node_power_cut "$n"
 		await 120 pacemaker_online "$unfit" "$master" "$fit"
