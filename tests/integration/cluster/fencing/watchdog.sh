@@ -108,14 +108,16 @@ watchdog_resets_a_node_whose_daemon_was_killed() {
 	both_start
 }
 
+# Nothing can fence node 1 here, so it needs the liveness acks of node 2, and is reset when they end.
 stop_without_a_shutdown_record_disarms_the_watchdog() {
 	lun_all err w
+	await 15 status_is 1 '.counts.io_errors > 0 and .latency.failing != null' true
 	service_signal qdiskd 2 TERM
 	await 30 service_ended qdiskd 2
 	await 6 watchdog_last 2 disarmed
 	log_contains 2 "write failed: Input/output error; retrying"
 	[ "$(log_count 2 "write failed: ")" = 1 ]
-	await 15 status_is 1 '.counts.io_errors > 0 and .latency.failing != null' true
+	await 30 node_off 1
 	node_on 2
 	lun_all ok
 	both_start
