@@ -6,7 +6,9 @@ export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
 # shellcheck source=tests/lib/rig/tap.sh
 . tests/lib/rig/tap.sh
-unset MAKEFLAGS MAKELEVEL
+
+# The jobs do not inherit the variables of the make that runs this script.
+unset MAKEFLAGS MAKELEVEL SANITIZE
 
 weekly=$(sed -n '/^        make:/,/^    env:/ s/^          - //p' .github/workflows/weekly.yml)
 
