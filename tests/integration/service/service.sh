@@ -112,7 +112,7 @@ shortcomings() {
 	# A service may run twice only if the administrator has switched fencing off.
 	[ "${2%%:*}" = pause_without_fencing ] || without[1]=0
 
-	# A restart of the switch resets both nodes of a pair without a quorum disk, which excuses nothing.
+	# A pair must survive a restart of the switch, whatever happens to the pair without a quorum disk.
 	[[ $2 != switch:*:2:???? ]] || without[0]=0 without[2]=0 without[3]=0
 	for i in "${!COUNTS[@]}"; do
 		[ "${ours[i]}" -le "${without[i]}" ] || echo "${COUNTS[i]}"
