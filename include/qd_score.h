@@ -27,6 +27,7 @@ struct qd_heuristic_state {
 	uint32_t limit_ms;     /* how long that run may take; at least 1 and at most timeout_ms */
 	/* The settings of struct qd_heuristic, with the defaults applied. */
 	uint32_t score, interval_ms, tko, timeout_ms;
+	bool timeout_is_derived; /* from the token timeout */
 };
 
 /** The state of all heuristics, in the order of the configuration. */
@@ -72,8 +73,8 @@ uint32_t qd_heuristic_timeout_ms(const struct qd_heuristic *heuristic,
 				 const struct qd_params *params);
 
 /**
- * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down, unless
- * a single run outlasts its tko intervals.
+ * Get the worst-case time from a failure of what a heuristic tests until the heuristic is down, if
+ * its runs end within its interval.
  *
  * @return the heuristic's interval * (its tko + 1), in milliseconds
  */

@@ -394,7 +394,7 @@ static uint32_t heuristic_timeout_ms(const struct resolver *l)
 	const uint32_t cman_ms = cman.interval_ms * (cman.tko - 1);
 	const uint32_t limit_ms = (p->token_ms + p->consensus_ms) / 2;
 
-	if (!l->config->corosync_conf_only && timings_are_explicit(&l->settings))
+	if (!p->heuristic_timeout_is_derived)
 		return p->timings.interval_ms * (p->timings.tko - 1);
 	return cman_ms < limit_ms ? cman_ms : limit_ms;
 }
@@ -407,6 +407,8 @@ static void resolve_timeouts(struct resolver *l)
 	p->eviction_timeout_ms = eviction_timeout_ms(l);
 	p->path_timeout_ms = path_timeout_ms(l);
 	p->lease_ms = QD_LEASE_MS;
+	p->heuristic_timeout_is_derived =
+		c->corosync_conf_only || !timings_are_explicit(&l->settings);
 	p->heuristic_timeout_ms = heuristic_timeout_ms(l);
 	p->score_stable_ms = score_stable_ms(c, p);
 	for (uint32_t i = 0; i < c->heuristic_count; i++)

@@ -43,11 +43,16 @@ uint32_t qd_heuristic_interval_ms(const struct qd_heuristic *h, const struct qd_
 	return ms > least_ms ? ms : least_ms;
 }
 
+static bool has_own_timeout(const struct qd_heuristic *h)
+{
+	return h->timeout_ms != QD_UNSET && h->timeout_ms != 0;
+}
+
 uint32_t qd_heuristic_timeout_ms(const struct qd_heuristic *h, const struct qd_params *p)
 {
 	const uint32_t interval_ms = qd_heuristic_interval_ms(h, p);
 
-	if (h->timeout_ms != QD_UNSET && h->timeout_ms != 0)
+	if (has_own_timeout(h))
 		return h->timeout_ms;
 	return p->heuristic_timeout_ms > interval_ms ? p->heuristic_timeout_ms : interval_ms;
 }
@@ -76,6 +81,7 @@ void qd_score_init(struct qd_score *score, const struct qd_config *config,
 		h->interval_ms = qd_heuristic_interval_ms(c, p);
 		h->tko = heuristic_tko(c);
 		h->timeout_ms = qd_heuristic_timeout_ms(c, p);
+		h->timeout_is_derived = p->heuristic_timeout_is_derived && !has_own_timeout(c);
 		h->next_ms = now_ms;
 	}
 }
@@ -112,12 +118,13 @@ void qd_score_change(struct qd_score *score, const struct qd_config *from,
 }
 
 /* Return how long the next run may take. A heuristic that has begun to fail gets only the rest of its
- * tko intervals, because a further full timeout could keep it up until a partition has been decided. */
+ * tko intervals, because a further full timeout could keep it up until a partition has been decided.
+ * A timeout that the administrator has chosen applies to every run, as it did with CMAN. */
 static uint32_t run_limit_ms(const struct qd_heuristic_state *h)
 {
 	uint64_t left_ms;
 
-	if (!h->up || h->misses == 0 || h->misses >= h->tko)
+	if (!h->timeout_is_derived || !h->up || h->misses == 0 || h->misses >= h->tko)
 		return h->timeout_ms;
 	left_ms = (uint64_t)(h->tko - h->misses) * h->interval_ms - h->uncounted_ms;
 	return left_ms < h->timeout_ms ? (uint32_t)left_ms : h->timeout_ms;

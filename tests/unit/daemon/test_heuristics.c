@@ -41,6 +41,7 @@ static void configure(uint32_t timeout_ms)
 {
 	memset(&d, 0, sizeof(d));
 	d.params.heuristic_timeout_ms = 3000;
+	d.params.heuristic_timeout_is_derived = true;
 	d.config.heuristic_count = 1;
 	d.config.heuristic[0] = (struct qd_heuristic){
 		.program = "p", .score = 2, .interval_ms = 1000, .tko = 3, .timeout_ms = timeout_ms
@@ -108,6 +109,12 @@ TEST(failing_heuristic_gets_only_the_rest_of_its_tko_until_it_is_down, setup)
 	is(command.deadline_ms, 3000);
 }
 
+CASE(failure_does_not_shorten_a_configured_timeout, NULL, configure(7000),
+     runs(1, RUNNER_EXITED, 0), runs(2, RUNNER_EXITED, 1), is(command.deadline_ms, 7000))
+CASE(failure_does_not_shorten_the_timeout_of_explicit_timings, setup,
+     d.params.heuristic_timeout_is_derived = false,
+     qd_score_init(&d.score, &d.config, &d.params, clock_ms), runs(1, RUNNER_EXITED, 0),
+     runs(2, RUNNER_EXITED, 1), is(command.deadline_ms, 3000))
 CASE(next_run_waits_for_the_interval, setup, runs(1, RUNNER_EXITED, 0), clock_ms--,
      heuristics_tick(&d), is(starts, 1), clock_ms++, heuristics_tick(&d), is(starts, 2))
 CASE(score_is_lost_after_tko_failures, setup, runs(1, RUNNER_EXITED, 0), runs(2, RUNNER_EXITED, 1),

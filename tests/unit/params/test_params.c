@@ -252,6 +252,7 @@ TEST(heuristic_timeout_follows_the_token_up_to_half_of_a_membership_change, two)
 		assert_heuristic_timeout(10000, 2000, 3000);
 		assert_heuristic_timeout(11000, 2000, 4000);
 		assert_heuristic_timeout(21000, 2000, 9000);
+		assert_true(params.heuristic_timeout_is_derived);
 	}
 }
 
@@ -263,6 +264,7 @@ TEST(only_timings_in_cluster_conf_determine_the_heuristic_timeout, three)
 	config.interval_ms = 200;
 	config.tko = 10;
 	assert_heuristic_timeout(3000, 3600, 1800);
+	assert_false(params.heuristic_timeout_is_derived);
 	is(params.score_stable_ms, 500 + 1800 + 2 * 200);
 
 	config.corosync_conf_only = true;
