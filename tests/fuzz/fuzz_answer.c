@@ -49,6 +49,11 @@ enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn no
 	return FENCE_UNDEFINED;
 }
 
+bool fence_local_peers_evict_at_tko(void)
+{
+	return false;
+}
+
 bool fence_local_list(char *ret_text, size_t size)
 {
 	(void)size;

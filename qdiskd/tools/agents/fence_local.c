@@ -113,6 +113,16 @@ enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on
 	return outcome;
 }
 
+bool fence_local_peers_evict_at_tko(void)
+{
+	char error[CONFIG_ERROR_LEN];
+	struct cluster *c = cluster_read(error);
+	const bool evict = c && (c->config.interval_ms != QD_UNSET || c->config.tko != QD_UNSET);
+
+	free(c);
+	return evict;
+}
+
 bool fence_local_list(char *ret_text, size_t size)
 {
 	char error[CONFIG_ERROR_LEN];

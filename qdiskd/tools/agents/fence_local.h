@@ -23,6 +23,12 @@ enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on
 			       void *arg);
 
 /**
+ * Return true if cluster.conf sets interval or tko, so that the peers evict and fence this node when
+ * its qdiskd hangs. Return false if cluster.conf or corosync cannot be read.
+ */
+bool fence_local_peers_evict_at_tko(void);
+
+/**
  * List the nodes for which cluster.conf has fence methods, as lines "NAME,ID" with corosync's
  * names.
  *

@@ -8,6 +8,7 @@
  * once. If no operation is in progress, the agent requests one. Every request is independent of the
  * previous ones, so qdiskd may restart while the agent is waiting.
  */
+#include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdbool.h>
@@ -65,8 +66,8 @@ static int fail(const char *what, const char *reason)
 
 /*
  * Send a request about a node to qdiskd. Return the first word of the reply, and store the rest in
- * `ret_reason`. If there is no valid reply, return "absent" and store the cause. The next call
- * overwrites both strings.
+ * `ret_reason`. If there is no valid reply, store the cause, and return "hung" after a timeout and
+ * "absent" otherwise. The next call overwrites both strings.
  */
 static const char *ask(const struct parameters *p, const char *keyword, const char *node,
 		       const char **ret_reason)
@@ -83,7 +84,7 @@ static const char *ask(const struct parameters *p, const char *keyword, const ch
 	r = tool_ask(p->socket, request, REQUEST_TIMEOUT_MS, reply, sizeof(reply));
 	*ret_reason = tool_ask_error(r);
 	if (r < 0)
-		return "absent";
+		return r == -ETIMEDOUT ? "hung" : "absent";
 	reply[strcspn(reply, "\n")] = '\0';
 	if (p->verbose)
 		print_message(request, reply);
@@ -103,6 +104,11 @@ static bool is(const char *text, const char *keyword)
 	return strcmp(text, keyword) == 0;
 }
 
+static bool is_missing(const char *answer)
+{
+	return is(answer, "absent") || is(answer, "hung");
+}
+
 /*
  * Like ask(), but first find out which incarnation of the node is to be fenced. If that request
  * gets no reply, the second one is not sent, so that a hung daemon delays fencing only once.
@@ -113,7 +119,7 @@ static const char *ask_with_incarnation(struct parameters *p, const char *keywor
 	if (!p->incarnation) {
 		const char *answer = ask(p, "fence-incarnation", node, ret_reason);
 
-		if (is(answer, "absent"))
+		if (is_missing(answer))
 			return answer;
 		if (is(answer, "ok"))
 			p->incarnation = strtoull(*ret_reason, NULL, 10);
@@ -146,11 +152,16 @@ static int fence_here(struct parameters *p)
 }
 
 /* Return true if qdiskd has not answered for longer than it needs for a restart. `*answered_ms` is
- * when it last answered, or when the first request was sent. */
+ * when it last answered, or when the first request was sent.
+ *
+ * A hung qdiskd does not count if the peers are about to fence this node for it. Two nodes could
+ * otherwise power each other off. */
 static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
 {
-	if (!is(answer, "absent"))
+	if (!is_missing(answer))
 		*answered_ms = clock_now_ms();
+	if (is(answer, "hung") && fence_local_peers_evict_at_tko())
+		return false;
 	return clock_now_ms() - *answered_ms >= DAEMON_RESTART_MS;
 }
 

@@ -70,6 +70,20 @@ CASE(only_another_node_with_methods_is_fenced, cluster, is(fenced("a"), FENCE_UN
 CASE(no_node_is_fenced_without_corosync, cluster, corosync_runs = false,
      is(fenced("n2"), FENCE_UNDEFINED), assert_string_equal(notes, "corosync is not running\n"))
 
+static bool evict_with(const char *attribute)
+{
+	char text[256];
+
+	(void)snprintf(text, sizeof(text),
+		       "<cluster name='c' config_version='1'><quorumd label='q' %s/></cluster>",
+		       attribute);
+	file("cluster.conf", 0600, text);
+	return fence_local_peers_evict_at_tko();
+}
+
+CASE(peers_evict_at_tko_if_either_timing_is_set, cluster, assert_true(evict_with("interval='1'")),
+     assert_true(evict_with("tko='10'")), assert_false(evict_with("")))
+
 TEST(list_has_the_nodes_with_methods_under_their_names_in_corosync, cluster)
 {
 	char text[64];
