@@ -47,14 +47,16 @@ expected_failure() {
 intended_difference() {
 	local tko="a node that has missed tko heartbeats is fenced"
 	case $1 in
-	short_pause,* | short_cable_with_disk,* | lost_disk:*) echo "restarts resets downtime: $tko" ;;
+	short_pause,5:2:2:*) echo "downtime: $tko" ;;
+	short_cable_with_disk,*) echo "restarts resets downtime: $tko" ;;
+	lost_disk:*) echo "restarts resets: $tko" ;;
 	power_after_disk_loss:*) echo "lost resets: $tko" ;;
-	request_after_disk_loss:* | request_with_hung_qdiskd:*)
-		echo "restarts resets unfenced downtime: $tko" ;;
-	power_and_disk:*:2:fast | request_without_qdiskd:*:2:????)
+	request_after_disk_loss:*) echo "resets: $tko" ;;
+	request_with_hung_qdiskd:*:2:????) echo "restarts resets unfenced: $tko" ;;
+	request_with_hung_qdiskd:1:2:3:*) echo "restarts resets unfenced downtime: $tko" ;;
+	power_and_disk:*:2:fast | request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
 	power_and_disk:*:3:fast) echo "lost: three nodes have no outage mode" ;;
-	switch:*:3:*) echo "restarts resets downtime: three nodes have no outage mode" ;;
 	esac
 }
 
