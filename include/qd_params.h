@@ -149,6 +149,12 @@ static inline uint64_t qd_min_eviction_timeout_ms(const struct qd_timings *timin
 uint32_t qd_default_eviction_timeout_ms(const struct qd_params *params);
 
 /**
+ * Return true if the configured or default path_timeout is 0, so that the master evicts a member as
+ * soon as its heartbeat times out. See path_timeout in qdisk(5).
+ */
+bool qd_evicts_at_tko(const struct qd_config *config);
+
+/**
  * Extend a duration by the worst-case clock drift between two nodes.
  *
  * The clock rates of running nodes are assumed to differ by less than one part in 2 * tko (the

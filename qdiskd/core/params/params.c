@@ -333,6 +333,13 @@ uint32_t path_timeout_from_settings(const struct qd_config *c, const struct timi
 	return or_default(s->path_timeout_ms, at_tko_expiry ? 0 : PATH_TIMEOUT_DEFAULT_MS);
 }
 
+bool qd_evicts_at_tko(const struct qd_config *config)
+{
+	const struct timing_settings settings = settings_of(config);
+
+	return path_timeout_from_settings(config, &settings) == 0;
+}
+
 static uint64_t path_timeout_ms(struct resolver *l)
 {
 	uint32_t ms = path_timeout_from_settings(l->config, &l->settings);

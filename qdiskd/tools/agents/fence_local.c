@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "qd_params.h"
 #include "io/config/config.h"
 #include "io/corosync/cs.h"
 #include "io/system/clock.h"
@@ -117,7 +118,7 @@ bool fence_local_peers_evict_at_tko(void)
 {
 	char error[CONFIG_ERROR_LEN];
 	struct cluster *c = cluster_read(error);
-	const bool evict = c && (c->config.interval_ms != QD_UNSET || c->config.tko != QD_UNSET);
+	const bool evict = c && qd_evicts_at_tko(&c->config);
 
 	free(c);
 	return evict;

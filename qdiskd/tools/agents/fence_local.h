@@ -22,10 +22,7 @@
 enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message,
 			       void *arg);
 
-/**
- * Return true if cluster.conf sets interval or tko, so that the peers evict and fence this node when
- * its qdiskd hangs. Return false if cluster.conf or corosync cannot be read.
- */
+/** Return qd_evicts_at_tko() for cluster.conf, or false if that file or corosync cannot be read. */
 bool fence_local_peers_evict_at_tko(void);
 
 /**

@@ -154,14 +154,12 @@ static int fence_here(struct parameters *p)
 /* Return true if qdiskd has not answered for longer than it needs for a restart. `*answered_ms` is
  * when it last answered, or when the first request was sent.
  *
- * A hung qdiskd does not count if the peers are about to fence this node for it. Two nodes could
- * otherwise power each other off. */
+ * The time for which qdiskd hangs does not count if the peers may be about to fence this node for
+ * that. Two nodes could otherwise power each other off. */
 static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
 {
-	if (!is_missing(answer))
+	if (!is_missing(answer) || (is(answer, "hung") && fence_local_peers_evict_at_tko()))
 		*answered_ms = clock_now_ms();
-	if (is(answer, "hung") && fence_local_peers_evict_at_tko())
-		return false;
 	return clock_now_ms() - *answered_ms >= DAEMON_RESTART_MS;
 }
 

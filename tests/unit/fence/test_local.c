@@ -81,8 +81,17 @@ static bool evict_with(const char *attribute)
 	return fence_local_peers_evict_at_tko();
 }
 
-CASE(peers_evict_at_tko_if_either_timing_is_set, cluster, assert_true(evict_with("interval='1'")),
-     assert_true(evict_with("tko='10'")), assert_false(evict_with("")))
+TEST(peers_evict_at_tko_only_if_path_timeout_is_zero, cluster)
+{
+	assert_true(evict_with("interval='1'"));
+	assert_true(evict_with("tko='10'"));
+	assert_true(evict_with("path_timeout='0'"));
+	assert_false(evict_with(""));
+	assert_false(evict_with("tko='10' allow_kill='0'"));
+	assert_false(evict_with("tko='10' path_timeout='60'"));
+	corosync_runs = false;
+	assert_false(evict_with("tko='10'"));
+}
 
 TEST(list_has_the_nodes_with_methods_under_their_names_in_corosync, cluster)
 {
