@@ -28,6 +28,7 @@ follower_steps_down_and_keeps_the_vote_while_score_is_insufficient() {
 	steadily 2 total_votes_are "$victim" 5
 	[ "$(votes_withdrawn)" = "$withdrawn" ]
 	fit "$victim"
+	await $((3 * (5 + RIG_MASTER_S))) refute status_is "$victim" .state none
 	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 	unharmed 1 2 3 "$since"
 	node_on "$victim"
@@ -40,6 +41,7 @@ master_with_insufficient_score_is_replaced() {
 	await $((3 * (5 + RIG_MASTER_S))) upgrade_casts "$old"
 	status_is "$old" .state none
 	fit "$old"
+	await $((3 * (5 + RIG_MASTER_S))) refute status_is "$old" .state none
 	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 	[ "$(master_of 1)" != "$old" ]
 	unharmed 1 2 3 "$since"
@@ -83,6 +85,7 @@ legacy_33_low_score_spares_node_after_reload_disables_reboot() {
 	steadily 2 node_on "$victim"
 	[ -z "$(node_deaths "$victim" "$since")" ]
 	fit "$victim"
+	await $((3 * (5 + RIG_MASTER_S))) refute status_is "$victim" .state none
 	await $((3 * (5 + RIG_MASTER_S))) agree 1 2 3
 }
 
