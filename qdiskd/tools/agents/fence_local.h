@@ -3,7 +3,8 @@
  *
  * Pacemaker must be able to fence any node. The daemon cannot fence the master of the quorum disk,
  * and it cannot fence at all while it is stopped or hung. In those cases fence_qdisk runs the
- * node's methods in cluster.conf itself, as any other fence device of Pacemaker's would. */
+ * node's methods in cluster.conf itself, as any other fence device of Pacemaker's would.
+ * The exception is a hung daemon for which the peers may fence this node; see fence_qdisk(8). */
 #ifndef QD_AGENTS_FENCE_LOCAL_H
 #define QD_AGENTS_FENCE_LOCAL_H
 
