@@ -39,8 +39,8 @@
 
 /**
  * The operations that the engine needs from its environment. All of them are required. An operation
- * must not block and, except for self_fence(), must not call the engine. The result of asynchronous
- * work is reported later.
+ * must not block and, except for self_fence() and publish(), must not call the engine. The result of
+ * asynchronous work is reported later.
  */
 struct qd_engine_ops {
 	void *ctx; /* passed to each operation */
@@ -95,7 +95,8 @@ struct qd_engine_ops {
 	void (*alarm)(void *ctx, uint64_t at_ms);
 	/**
 	 * Publish the state for status queries. The engine calls this after each cycle, and at a
-	 * tick at which a cycle is late. The times are those that clock() has just returned.
+	 * tick at which a cycle is late. The times are those that clock() has just returned. The function
+	 * may call qd_engine_reconfig().
 	 */
 	void (*publish)(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s);
 

@@ -172,6 +172,7 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	status_publish(&d->status_threads, &d->snapshot);
 	fencing_track_peers(d, state);
 	events_check_corosync(d, state);
+	reload_cycle_ended(d);
 }
 
 static void op_self_fence(void *ctx, enum qd_self_fence reason)

@@ -48,8 +48,14 @@ void reload_log(const struct qd_findings *findings);
 void reload_cs_config(struct daemon *d);
 
 /**
- * Begin a coordinated restart that is due, apply deferred changes, and retry a rejected file. Call
- * this at each tick, before the engine.
+ * Apply deferred changes. Call this when the engine publishes its state, because a slow disk has a
+ * request in flight at every tick.
+ */
+void reload_cycle_ended(struct daemon *d);
+
+/**
+ * Begin a coordinated restart that is due, and retry a rejected file. Call this at each tick, before
+ * the engine.
  */
 void reload_tick(struct daemon *d);
 

@@ -492,6 +492,12 @@ static void restart(struct sim_node *n)
 	sim_push(n->world, n->world->now + 5000000, SIM_EV_DAEMON, n->index, 0, n->power_gen);
 }
 
+void sim_main_cycle_ended(struct sim_node *n)
+{
+	sim_self = n;
+	reload_cycle_ended(&n->d);
+}
+
 void sim_main_tick(struct sim_node *n)
 {
 	sim_self = n;

@@ -324,6 +324,7 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	(void)state;
 	n->world->stats.cycles++;
 	sim_check_step(n->world, n);
+	sim_main_cycle_ended(n);
 }
 
 void sim_engine_ops_init(struct sim_node *n)

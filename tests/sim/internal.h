@@ -99,6 +99,7 @@ extern struct sim_node *sim_self; /* the machine whose daemon code is executing 
 /* Start a new process. Returns false if the daemon refuses to start. */
 bool sim_main_begin(struct sim_node *n);
 void sim_main_tick(struct sim_node *n);
+void sim_main_cycle_ended(struct sim_node *n);
 void sim_main_event(struct sim_node *n, uint32_t what);
 /* Return true if the daemon has applied everything in its configuration file. */
 bool sim_main_config_applied(const struct sim_node *n);

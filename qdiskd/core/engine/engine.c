@@ -217,7 +217,7 @@ static void engine_cycle_end(struct qd_engine *e)
 	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
 	engine_watch_end(e, &e->writes, e->write_io == QD_IO_OK, now_ms);
 	engine_publish(e, now_ms, wall_s);
-	if (e->tick_pending) {
+	if (e->tick_pending && !e->ended) {
 		e->tick_pending = false;
 		engine_cycle_start(e, /* tick */ true);
 		return;

@@ -187,6 +187,24 @@ SCENARIO(votes_stay_cast_while_a_node_is_removed_and_added)
 	}
 }
 
+/* A read and a write together take longer than the interval, so one of them is in flight at every tick. */
+SCENARIO(node_list_changes_although_the_disk_is_never_idle)
+{
+	struct sim_node *slow = &w->node[1];
+
+	sim_stage(w, sim_stage_default_times(3));
+	sim_power_off(w, &w->node[2], "is switched off");
+	slow->latency = (uint32_t)(w->interval_us * 3 / 4);
+	sim_stage_wait(w, 60000);
+	nodes_become(w, 2, 3);
+	sim_stage_wait(w, 2000);
+	EXPECT(slow->d.engine.state.params.nodes == 3, "the removed node still counts");
+	nodes_become(w, 2, 7);
+	sim_stage_wait(w, 2000);
+	EXPECT(slow->d.engine.state.params.nodes == 7, "the added node does not count");
+	EXPECT(two_cast(w), "a change costs a vote");
+}
+
 /* Write a node list, and the votes that go with it, to the node's configuration files. */
 static void configure_node_list(struct sim_world *w, struct sim_node *n, qd_mask nodes)
 {

@@ -185,7 +185,7 @@ TEST(added_node_takes_effect_at_the_end_of_the_cycle, running)
 	load(CONF("lun", "", "<clusternode name=\"n4\" nodeid=\"4\"/>"), true);
 	assert_int_equal(d.engine.state.params.nodes, 7);
 	d.engine.phase = QD_PHASE_IDLE;
-	reload_tick(&d);
+	reload_cycle_ended(&d);
 	assert_int_equal(d.engine.state.params.nodes, 15);
 }
 

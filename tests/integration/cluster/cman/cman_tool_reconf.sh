@@ -107,8 +107,11 @@ node_is_added_without_downtime() {
 	since=$(rig_now)
 	await 30 corosync_restart_has_aged
 	cluster_conf 6 "1 2 3" "$(quorumd "" "$true_")"
+	lun_path 2 delay=60 rw # a request is in flight at every tick
+	await 15 node_logged 2 "quorum disk is slow"
 	reload 1 2
 	for n in 1 2; do await 15 node_logged $n "nodes are now: n1, n2, n3"; done
+	lun_release
 	tool 3 -t 30 -w join -P
 	[ "$code" = 0 ]
 	CONF_votes=2
@@ -206,7 +209,7 @@ quorum_disk_is_removed_without_downtime() {
 node_without_qdiskd() { refute node_exec "$1" pgrep -x qdiskd > /dev/null; }
 
 scenario_reset() { :; }
-cluster_start 3
+cluster_start 3 lun=faulty
 nodes_bare
 for name in two_nodes_join_without_a_quorum_disk quorum_disk_is_added_without_downtime \
 	node_with_the_old_version_comes_back totem_config_version_is_used_until_file_is_regenerated \
