@@ -239,7 +239,8 @@ void elect_reset(struct qd_state *s)
 }
 
 /* Advance the age of each peer's bid, and count the ticks without a master in which no node of
- * the last master's partition has bid. */
+ * the last master's partition has bid. A bid does not count if outage mode bars that partition from
+ * the vote, because it would keep the others from bidding forever. */
 static void bids_count(struct qd_state *s)
 {
 	bool quiet = true;
@@ -255,7 +256,8 @@ static void bids_count(struct qd_state *s)
 			m->bid_ticks = 0;
 		m->bid_sequence = m->block.sequence;
 		m->bid_ticks++;
-		if (qd_ring_id_equal(m->block.ext.ring, s->elect.last_master_ring))
+		if (qd_ring_id_equal(m->block.ext.ring, s->elect.last_master_ring) &&
+		    !outage_bars_partition(s, m->block.ext.members))
 			quiet = false;
 	}
 	s->elect.quiet_ticks = quiet && s->master_count == 0 ? s->elect.quiet_ticks + 1 : 0;
