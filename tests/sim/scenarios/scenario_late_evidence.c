@@ -109,6 +109,26 @@ SCENARIO(checker_accepts_cast_whose_read_preceded_an_eviction_for_an_unreadable_
 	EXPECT(!victim->on, "node 2 does not obey the eviction");
 }
 
+/* Node 1 is the sole survivor and loses the disk. Node 2 has watched its heartbeats end, joins it and
+ * becomes master. When the network fails, node 2 evicts a node that cannot read the notice. */
+SCENARIO(checker_accepts_cast_of_an_evicted_node_under_its_survivor_lease)
+{
+	struct sim_setup s = sim_stage_default_times(2);
+
+	s.outage_mode = true;
+	s.fence_ok_per_mille = 0;
+	sim_stage(w, s);
+	sim_corosync_stop(w, &w->node[1], /* clean */ true);
+	sim_stage_wait(w, 5000);
+	w->node[0].hang_until = SIM_NEVER;
+	sim_corosync_start(w, &w->node[1]);
+	sim_stage_wait(w, 15000);
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 15000);
+	EXPECT(has_evicted(w, 1), "node 1 is not evicted");
+	EXPECT(sim_all_quorate(w, 1), "node 1 does not use its lease");
+}
+
 /* ---- Liveness messages ---- */
 
 static void pause_follower(struct sim_world *w)
