@@ -28,6 +28,12 @@ static bool rounds_differ(const struct sim_world *w, const struct sim_command *a
 	return late && late - early + drift > 1000 * (uint64_t)w->setup.token_ms / 4;
 }
 
+/* Return true if one node has restarted its corosync since the separation, and so knows no rounds. */
+static bool one_has_missed_separation(const struct sim_node *a, const struct sim_node *b)
+{
+	return qd_has(a->joined, b->id) != qd_has(b->joined, a->id);
+}
+
 void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 			     const struct sim_node *victim, uint64_t acts_at)
 {
@@ -44,7 +50,8 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 	/* The first device has had its time, and breaks the assumption timely-fencing. */
 	if (w->now - first->sent_at >= sim_drifted(w, 1000 * (uint64_t)by->d.params.fence_delay_ms))
 		return;
-	if (qd_count(by->d.params.nodes) == 2 && rounds_differ(w, first, second))
+	if (qd_count(by->d.params.nodes) == 2 &&
+	    (rounds_differ(w, first, second) || one_has_missed_separation(by, victim)))
 		return;
 	sim_fail(w, "no-mutual-fencing", by->id, "fences a node that is fencing it");
 }

@@ -193,6 +193,14 @@ void sim_fence_hit(struct sim_world *w, uint32_t victim)
 	sim_check_known_off(w, victim);
 }
 
+/* Return true if `n` has missed a heartbeat in a slot that it cannot read. That heartbeat will look like
+ * a false success of the agent when the slot becomes readable. */
+static bool heartbeat_is_hidden(const struct sim_world *w, const struct sim_node *n, uint32_t slot)
+{
+	return (n->blind >> slot & 1 || w->storage.unreadable_since[slot]) &&
+	       n->found[slot].completed < w->storage.completed[slot];
+}
+
 void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 {
 	struct sim_fencing *f = &n->fencing[victim];
@@ -201,6 +209,7 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	if (w->now != f->ends)
 		return;
 	f->in_progress = false;
+	f->heartbeat_was_hidden = heartbeat_is_hidden(w, n, victim);
 	if (f->false_success && v && v->on) {
 		sim_trace_add(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
 		w->check.excused |= 1u << v->index;
@@ -299,6 +308,9 @@ static void op_log(void *ctx, const struct qd_logmsg *logmsg)
 	n->world->stats.elections += logmsg->id == QD_LOGMSG_MASTER;
 	if (logmsg->id == QD_LOGMSG_FENCE_OK)
 		sim_check_fenced(n->world, n, logmsg->node);
+	if (logmsg->id == QD_LOGMSG_FENCE_FALSE_SUCCESS &&
+	    n->fencing[logmsg->node].heartbeat_was_hidden)
+		n->world->check.forged |= qd_bit(logmsg->node);
 	sim_trace_logmsg(n->world, n->id, logmsg);
 	if (logmsg->id == QD_LOGMSG_SPLIT_DISK)
 		sim_check_split_disk(n->world, n, logmsg->node);
