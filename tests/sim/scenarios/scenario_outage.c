@@ -364,6 +364,28 @@ SCENARIO(disk_decides_a_split_of_the_last_two_of_three_nodes)
 	stay_quorate(w, 1, 30);
 }
 
+/* Node 1 cannot reach the fence devices, and names node 2 as its successor. Node 2 fails to fence, so
+ * its bid is held back. Node 3 then boots and gives node 1 a majority. */
+SCENARIO(majority_elects_a_master_although_a_barred_successor_keeps_bidding)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	s.outage_mode = s.freezes = s.probes = s.devices_in_group_0 = true;
+	s.fence_ok_per_mille = 0;
+	sim_stage(w, s);
+	sim_power_off(w, &w->node[2], "is switched off");
+	sim_stage_pass(w, 30 * SECOND);
+	sim_stage_networks(w, "bab");
+	sim_stage_pass(w, 10 * SECOND);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_BETTER_PARTITION, 1, 2, 0) &&
+		       w->node[1].d.engine.state.elect.bid_held,
+	       "node 2 is not a successor whose bid is held back");
+	sim_boot(w, &w->node[2]);
+	sim_stage_pass(w, 20 * SECOND);
+	EXPECT(sim_master(w) == &w->node[0], "the majority has no master");
+	EXPECT(sim_all_quorate(w, 5) && none_is_quorate(w, 2), "the wrong side is quorate");
+}
+
 /* ---- Clusters of any size ---- */
 
 /* This is the exception that qdisk-safety(7) states. */
