@@ -8,7 +8,9 @@
 /* Keep the incarnation, so that the next read does not mistake it for a new one. */
 static void absence_restart(struct sim_absence *a, uint64_t since)
 {
-	*a = (struct sim_absence){ .since = since, .incarnation = a->incarnation };
+	*a = (struct sim_absence){ .since = since,
+				   .incarnation = a->incarnation,
+				   .ran_cman = a->ran_cman };
 }
 
 void sim_startup_begins(const struct sim_world *w, struct sim_node *n)
@@ -42,6 +44,7 @@ static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
 	if (b->incarnation && a->incarnation != b->incarnation)
 		a->since = n->read_start;
 	a->incarnation = b->incarnation;
+	a->ran_cman = b->incarnation && !b->has_ext;
 	a->on_purpose = (b->ext.flags & QD_EXT_LEAVING) != 0;
 }
 
@@ -62,7 +65,7 @@ static bool is_spared(const struct sim_world *w, const struct sim_absence *a)
 {
 	const uint32_t delay_ms = w->setup.startup_fence_delay_ms;
 
-	if (a->confirmed_at >= a->since)
+	if (a->confirmed_at >= a->since || a->ran_cman)
 		return false;
 	if (a->on_purpose || delay_ms == QD_NEVER || w->setup.startup == QD_STARTUP_FORBIDS_FENCING)
 		return true;

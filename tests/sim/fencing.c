@@ -42,6 +42,10 @@ void sim_request_fence(struct sim_world *w, struct sim_node *n)
 	if (!master || master->is_cman || !sim_awake(master) ||
 	    qd_fence_check(&master->d.engine.state, n->id) != QD_FENCE_STATUS_ALLOWED)
 		return;
+
+	/* Pacemaker decides on one node, so two members are never asked to fence each other. */
+	if (n->running && n->d.engine.state.peer[master->id - 1].fence_requested)
+		return;
 	sim_trace_add(w, master->id, "is asked to fence node %llu", n->id, 0, 0);
 	sim_check_fence_requested(w, master, n->id);
 	qd_engine_fence(&master->d.engine, n->id);
