@@ -68,7 +68,11 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 		return;
 	}
 
-	/* The peer has a new incarnation, to which the result does not apply. Only record it. */
+	/* A reload has ended outage mode since the operation began without the disk. */
+	if (!m->slot_read)
+		fence_op_cancel(peer_mut(s, in->fenced_node));
+
+	/* The result does not apply to the peer's current incarnation. Only record it. */
 	s->fenced.victim = in->fenced_node;
 	s->fenced.result = in->fenced;
 	s->fenced.wall_s = in->wall_s;
