@@ -93,7 +93,8 @@ static bool round_is_closed(const struct qd_state *s, uint64_t now_ms)
 		return false;
 
 	/* The peer may be in outage mode although a reload has turned that off on this node. */
-	if (!qd_outage_mode_possible(s) && !qd_outage_blockers(s))
+	if (!qd_outage_mode_possible(s) && !qd_outage_blockers(s) &&
+	    !(peer_of(s, qd_lowest(peers(s)))->block.ext.flags & QD_EXT_OUTAGE_MODE))
 		return false;
 	if (peers(s) & (s->cs.members | s->guard.outage.stopped))
 		return false;
