@@ -220,6 +220,32 @@ static void configure_node_list(struct sim_world *w, struct sim_node *n, qd_mask
 	sim_reload(n);
 }
 
+/* Nodes 1 and 2 need the disk's single vote, and have not met the corosync of node 3 since they
+ * booted. The slot of node 3 still holds a voting mark, and its daemon starts before corosync joins. */
+SCENARIO(starting_node_does_not_cost_quorum_when_the_disk_has_one_vote)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+
+	s.few_votes = true;
+	for (s.seed = 1; s.seed <= 60; s.seed++) {
+		sim_stage(w, s);
+		for (uint32_t i = 0; i < 3; i++)
+			sim_power_off(w, &w->node[i], "loses its power");
+		sim_boot(w, &w->node[0]);
+		sim_boot(w, &w->node[1]);
+		sim_stage_wait(w, 60000 + sim_random(w, 0, 200));
+		EXPECT(sim_all_quorate(w, 3), "two nodes are not quorate");
+		w->goal = (struct sim_goal){ .quorate = 3,
+					     .quorate_from = w->now,
+					     .quorate_name = "quorum-across-failover" };
+		sim_stage_networks(w, "aab");
+		sim_boot(w, &w->node[2]);
+		sim_stage_wait(w, 2000);
+		sim_stage_networks(w, "aaa");
+		AWAIT(sim_goal_settled(w), 1000);
+	}
+}
+
 /* Node 2 was down while node 3 was added, and still has the old configuration. The checker verifies
  * no-split-brain. */
 SCENARIO(node_with_outdated_node_list_does_not_take_quorum_from_unlisted_node)

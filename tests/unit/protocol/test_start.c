@@ -118,6 +118,30 @@ CASE(startup_with_torn_slot_sets_voting_mark_with_empty_view, fresh_without_coro
      assert_true(has_voting_mark()), is(written()->ext.view, 0))
 CASE(startup_sets_no_voting_mark_if_slot_has_none, fresh, cycle(), assert_false(has_voting_mark()))
 
+/* One node and the disk are too few for quorum, and corosync has not yet accepted the withdrawal. */
+static void marked_with_one_disk_vote(void)
+{
+	fresh();
+	m.s.params.votes = 1;
+	m.s.params.expected = 4;
+	m.votes_unanswered = true;
+	peer_votes(2, 7);
+}
+
+CASE(first_block_after_boot_waits_until_voting_mark_is_cleared, marked_with_one_disk_vote,
+     m.s.booted = true, cycle(), is(m.own_writes, 0), m.votes_unanswered = false, cycles(2),
+     assert_false(has_voting_mark()))
+CASE(first_block_in_unused_slot_waits_too, marked_with_one_disk_vote, own()->incarnation = 0,
+     cycle(), is(m.own_writes, 0))
+CASE(first_block_is_written_before_a_disk_failure_would_be_reported, marked_with_one_disk_vote,
+     m.s.booted = true, cycles(TKO), assert_true(has_voting_mark()), is(m.liveness_msgs[1], 0))
+CASE(first_block_does_not_wait_after_a_restart_of_the_daemon, marked_with_one_disk_vote, cycle(),
+     is(m.own_writes, 1))
+CASE(first_block_does_not_wait_with_the_default_votes, marked_with_one_disk_vote, m.s.booted = true,
+     m.s.params.votes = 2, m.s.params.expected = 5, cycle(), is(m.own_writes, 1))
+CASE(first_block_does_not_wait_without_a_voting_mark, marked_with_one_disk_vote, m.s.booted = true,
+     own()->ext.flags = 0, cycle(), is(m.own_writes, 1))
+
 /* Peers may rely on the old value: corosync kept running, and its nodes may be quorate without
  * the disk. */
 TEST(startup_advertises_quorum_from_slot_until_corosync_reports_one, fresh_without_corosync)
