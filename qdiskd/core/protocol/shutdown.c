@@ -89,11 +89,12 @@ static bool unregistration_over(struct qd_state *s, uint64_t now_ms)
 	return check_deadline(s, s->stop.leave_ms + s->params.timings.interval_ms, now_ms);
 }
 
-/* Return true if this daemon has submitted no block and cannot read the disk, as after a start without
- * it. The peers then expect no shutdown record. */
-static bool has_never_had_disk(const struct qd_state *s)
+/* Return true if this daemon has submitted no block and cannot submit one now, as after a start without
+ * the disk. The peers then expect no shutdown record. */
+static bool leaves_unseen(const struct qd_state *s)
 {
-	return s->self.heartbeat_seq == 0 && s->liveness.msg.disk_failed;
+	return s->self.heartbeat_seq == 0 &&
+	       (s->liveness.msg.disk_failed || s->own.first_block_waits);
 }
 
 /* vote_step() has already withdrawn the vote. Each stage below has a time limit. */
@@ -127,7 +128,7 @@ void stop_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 			logmsg_add(out, QD_LOGMSG_HANDED_OVER, s->stop.successor, 0, 0);
 		logmsg_add(out, QD_LOGMSG_STOPPED, s->params.node_id, 0, 0);
 		exit_with(s, out, 0);
-	} else if (s->stop.leaving && has_never_had_disk(s)) {
+	} else if (s->stop.leaving && leaves_unseen(s)) {
 		exit_with(s, out, 0);
 	} else if (check_deadline(s, s->stop.since_ms + STOP_LIMIT_MS, in->now_ms)) {
 		logmsg_add(out,

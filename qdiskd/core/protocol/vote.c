@@ -466,7 +466,8 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	} else if (vote == QD_VOTE_WITHDRAWN) {
 		/* Withdraw immediately, and repeat it in each cycle so that the quorum device
 		 * stays alive. */
-		again = in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK;
+		again = (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK) ||
+			(in->event == QD_INPUT_CYCLE && s->own.first_block_waits);
 		if (s->guard.vote.cast || sync_answer_pending(s) || again)
 			vote_request(s, /* cast */ false, in->now_ms, out);
 		s->vote.hold_since_ms = 0;

@@ -124,13 +124,20 @@ static void marked_with_one_disk_vote(void)
 	fresh();
 	m.s.params.votes = 1;
 	m.s.params.expected = 4;
+	m.s.params.eviction_timeout_ms = 24 * INTERVAL; /* the wait ends after 4 intervals */
+	timings_settle();
 	m.votes_unanswered = true;
 	peer_votes(2, 7);
 }
 
 CASE(first_block_after_boot_waits_until_voting_mark_is_cleared, marked_with_one_disk_vote,
-     m.s.booted = true, cycle(), is(m.own_writes, 0), m.votes_unanswered = false, cycles(2),
-     assert_false(has_voting_mark()))
+     m.s.booted = true, cycle(), m.votes_unanswered = false, cycle(), is(m.own_writes, 0), cycle(),
+     is(m.own_writes, 1), assert_false(has_voting_mark()))
+CASE(stop_before_the_first_block_writes_no_voting_mark, marked_with_one_disk_vote,
+     m.s.booted = true, m.in.cs = (struct qd_corosync){ 0 }, event(QD_INPUT_STOP, 1), cycle(),
+     is(m.exit, 0), is(m.own_writes, 0))
+CASE(only_the_first_block_waits, marked_with_one_disk_vote, cycle(), m.s.booted = true, cycle(),
+     is(m.own_writes, 2))
 CASE(first_block_in_unused_slot_waits_too, marked_with_one_disk_vote, own()->incarnation = 0,
      cycle(), is(m.own_writes, 0))
 CASE(first_block_is_written_before_a_disk_failure_would_be_reported, marked_with_one_disk_vote,
