@@ -37,8 +37,8 @@ static bool views_overlap(const struct sim_node *n, const struct sim_node *peer)
 }
 
 /* Return true if `peer` is in a membership without `n` that is entitled to take over: one with a
- * majority of the nodes, or one in which it casts the vote. Otherwise the peer's view is about to
- * end, because `n` has rejoined it or because it has lost the vote. */
+ * majority of the nodes, or one that has a master and in which it casts the vote. Otherwise the
+ * peer's view is about to end, because `n` has rejoined it or because it is losing the vote. */
 static bool peer_prevails(const struct sim_world *w, const struct sim_node *n,
 			  const struct sim_node *peer)
 {
@@ -46,7 +46,9 @@ static bool peer_prevails(const struct sim_world *w, const struct sim_node *n,
 
 	if (qd_has(members, n->id))
 		return false;
-	return 2 * (uint32_t)__builtin_popcountll(members) > sim_regular_count(w) || peer->co.cast;
+	if (2 * (uint32_t)__builtin_popcountll(members) > sim_regular_count(w))
+		return true;
+	return peer->co.cast && qd_has(members, peer->d.engine.state.master);
 }
 
 /* Return true if `n` can read on the quorum disk what `peer` is doing. */
