@@ -136,8 +136,10 @@ CASE(first_block_after_boot_waits_until_voting_mark_is_cleared, marked_with_one_
 CASE(stop_before_the_first_block_writes_no_voting_mark, marked_with_one_disk_vote,
      m.s.booted = true, m.in.cs = (struct qd_corosync){ 0 }, event(QD_INPUT_STOP, 1), cycle(),
      is(m.exit, 0), is(m.own_writes, 0))
-CASE(only_the_first_block_waits, marked_with_one_disk_vote, cycle(), m.s.booted = true, cycle(),
-     is(m.own_writes, 2))
+CASE(only_the_first_block_waits_even_if_its_write_fails, marked_with_one_disk_vote, tick_and_read(),
+     write_fails(1), m.s.booted = true, cycle(), is(m.own_writes, 2))
+CASE(first_block_does_not_take_an_unreadable_slot_for_unused, marked_with_one_disk_vote,
+     own()->incarnation = 0, m.slot[1].result = QD_SLOT_CORRUPT, cycle(), is(m.own_writes, 1))
 CASE(first_block_in_unused_slot_waits_too, marked_with_one_disk_vote, own()->incarnation = 0,
      cycle(), is(m.own_writes, 0))
 CASE(first_block_is_written_before_a_disk_failure_would_be_reported, marked_with_one_disk_vote,
