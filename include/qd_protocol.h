@@ -86,8 +86,9 @@ struct qd_fence_progress {
 	 * "freeze", and neither sbd nor a watchdog is in use. */
 	bool freezes;
 	bool has_failed; /* an operation against a separated node has failed */
+	bool has_fenced; /* an operation against any node has succeeded since the probes began */
 	/* The start of the latest read of the fencing history that showed no pending operation. With
-	 * several separated nodes it is the earliest of these times. 0 if there was no such read. */
+	 * several unfenced nodes it is the earliest of these times. 0 if there was no such read. */
 	uint64_t idle_ms;
 	uint32_t limit_ms; /* the time after which an operation has certainly timed out */
 };

@@ -226,12 +226,12 @@ static void probes_start(struct daemon *d, const struct qd_partition *partition)
 	helper_start(d, &p->pacemaker, FENCE_TASK_PROBE_PACEMAKER, d->params.node_id);
 }
 
-/* Return the separated nodes whose item in `news` is from after the start of the probes. */
+/* Return the nodes whose item in `news` is from after the start of the probes. */
 static qd_mask reported_nodes(const struct daemon *d, const struct news_item *news)
 {
 	qd_mask nodes = 0;
 
-	for_each_node (id, d->engine.state.partition.separated)
+	for_each_node (id, d->params.nodes)
 		nodes |= news[id - 1].heard_ms > d->probes.begun_ms ? qd_bit(id) : 0;
 	return nodes;
 }
@@ -241,12 +241,14 @@ static qd_mask reported_nodes(const struct daemon *d, const struct news_item *ne
 static qd_mask unfenced_nodes(const struct daemon *d)
 {
 	const struct pacemaker_nodes *nodes = &d->pacemaker.survey.cluster.nodes;
+	const struct qd_state *s = &d->engine.state;
+	const qd_mask down = reported_nodes(d, d->fence_news.fenced) |
+			     reported_nodes(d, d->fence_news.confirmed);
 	qd_mask unfenced = nodes->unclean;
 
 	if (daemon_now_ms() - d->pacemaker.changed_ms >= UNNOTICED_MS)
 		unfenced |= nodes->online;
-	return unfenced & ~d->engine.state.cs.members & ~reported_nodes(d, d->fence_news.fenced) &
-	       ~reported_nodes(d, d->fence_news.confirmed);
+	return unfenced & ~s->cs.members & ~(down & s->partition.separated);
 }
 
 /* Read Pacemaker's fencing history for one of these nodes after the other. */
@@ -269,11 +271,14 @@ static void progress_update(struct daemon *d)
 	const struct qd_state *s = &d->engine.state;
 	const struct survey *survey = &d->pacemaker.survey;
 	const struct probe_history *h = &d->probes.history;
-	const qd_mask unfenced = unfenced_nodes(d), targets = unfenced & s->partition.separated;
+	const qd_mask unfenced = unfenced_nodes(d);
+	/* Silent nodes count too, because a target loses power before its operation ends. */
+	const qd_mask targets = unfenced & s->partition.separated ? unfenced : 0;
 	struct qd_fence_progress progress = {
 		.unfenced = unfenced,
 		.freezes = survey->cluster.freezes && !survey->needs_quorum,
 		.has_failed = (reported_nodes(d, d->fence_news.failed) & targets) != 0,
+		.has_fenced = s->partition.nodes && reported_nodes(d, d->fence_news.fenced),
 		.idle_ms = targets ? UINT64_MAX : 0,
 	};
 

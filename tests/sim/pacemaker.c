@@ -16,7 +16,8 @@ static qd_mask unclean_nodes(const struct sim_node *n)
 
 static void operation_start(struct sim_world *w, struct sim_node *n)
 {
-	const bool cuts_power = n->pacemaker.device_works && !w->setup.fabric_fencing;
+	struct sim_pacemaker *p = &n->pacemaker;
+	const bool cuts_power = p->device_works && !w->setup.fabric_fencing;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *other = &w->node[i];
@@ -24,24 +25,23 @@ static void operation_start(struct sim_world *w, struct sim_node *n)
 		EXPECT(!other->on || other->group == n->group || !other->pacemaker.ends,
 		       "two partitions fence each other at the same time");
 	}
-	sim_trace_add(w, n->id, "Pacemaker fences the nodes %llx", unclean_nodes(n), 0, 0);
-	n->pacemaker.ends = w->now + 1000 * (uint64_t)n->pacemaker.operation_ms;
-	for_each_node (id, unclean_nodes(n))
-		sim_check_fence_command(w, n, sim_by_id(w, id), cuts_power ? n->pacemaker.ends : 0);
+	p->targets = p->serial ? qd_bit(qd_lowest(unclean_nodes(n))) : unclean_nodes(n);
+	p->ends = w->now + 1000 * (uint64_t)p->operation_ms;
+	sim_trace_add(w, n->id, "Pacemaker fences the nodes %llx", p->targets, 0, 0);
+	for_each_node (id, p->targets & ~p->broken)
+		sim_check_fence_command(w, n, sim_by_id(w, id), cuts_power ? p->ends : 0);
 }
 
 static void operation_end(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_pacemaker *p = &n->pacemaker;
+	const qd_mask hit = p->device_works ? p->targets & ~p->broken : 0;
 
 	p->ends = 0;
-	if (!p->device_works) {
-		p->failures++;
-		return;
-	}
-	for_each_node (id, w->setup.fabric_fencing ? 0 : unclean_nodes(n))
+	p->failures += hit != p->targets;
+	for_each_node (id, w->setup.fabric_fencing ? 0 : hit)
 		sim_pacemaker_fences(w, n, id);
-	p->fenced |= unclean_nodes(n);
+	p->fenced |= hit;
 }
 
 /* The results change only when the protocol has asked for a probe. */
@@ -70,11 +70,14 @@ void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 	if (!p->ends)
 		p->idle_ms = n->d.engine.state.cycle.start_ms;
 	probe.results = probe_results(w, n);
-	probe.progress = (struct qd_fence_progress){ .unfenced = unclean_nodes(n),
-						     .freezes = p->freezes,
-						     .has_failed = p->failures != 0,
-						     .idle_ms = p->idle_ms,
-						     .limit_ms = OPERATION_LIMIT_MS };
+	probe.progress = (struct qd_fence_progress){
+		.unfenced = unclean_nodes(n),
+		.freezes = p->freezes,
+		.has_failed = p->failures != 0,
+		.has_fenced = (p->fenced & n->d.engine.state.partition.nodes) != 0,
+		.idle_ms = p->idle_ms,
+		.limit_ms = OPERATION_LIMIT_MS
+	};
 	qd_engine_probed(&n->d.engine, probe);
 	qd_engine_set_fencing(&n->d.engine,
 			      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES,

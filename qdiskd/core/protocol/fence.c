@@ -18,9 +18,11 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 	s->fenced.result = result;
 	s->fenced.wall_s = in->wall_s;
 	s->fenced.ms = in->now_ms;
-	fence_op_end(m, result);
-	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC)
+	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC) {
 		s->starting.confirmed |= qd_bit(id);
+		s->partition.has_fenced |= qd_peer_being_fenced(m);
+	}
+	fence_op_end(m, result);
 	switch (result) {
 	case QD_FENCE_SUCCESS:
 		peer_record_off(s, id);

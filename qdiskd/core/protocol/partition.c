@@ -76,7 +76,7 @@ static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions 
 	p->ring = s->cs.ring;
 	p->probe_id++;
 	p->probe_target = probe_target(p->nodes, s->params.node_id);
-	p->had_turn = false;
+	p->had_turn = p->has_fenced = false;
 	logmsg_add(out, QD_LOGMSG_PROBING, p->probe_target, 0, 0);
 }
 
@@ -348,9 +348,9 @@ uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool 
 	struct ranking best = { 0 };
 	uint32_t id;
 
-	/* Each partition passes the turn on only once, so the handovers end. */
+	/* A partition that has used its turn passes only to one that has not, so the handovers end. */
 	if (nodes_with(s, own, QD_EXT_FENCING_FAILS))
-		return 0;
+		candidates &= waiting;
 
 	/* A majority would keep quorum without a quorum disk. It gives way only for the sake of
 	 * services that it cannot recover. */
@@ -471,6 +471,12 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	left = separated_update(s, in->probe.progress.unfenced);
 	if (!p->nodes && (p->separated & eligible_peers(s)))
 		probes_begin(s, p->members | p->separated, out); /* no stall was noticed */
+
+	/* A new member shows that the network has changed, so fencing may succeed now. */
+	if (s->cs.members & ~p->members) {
+		p->had_turn = false;
+		s->turn = (struct qd_turn){ .failed = s->turn.failed };
+	}
 	p->members = s->cs.members;
 	probes_step(s, in, out);
 	if (!qd_has(p->separated | departed_members(s), p->successor) ||

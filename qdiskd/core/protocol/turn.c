@@ -9,9 +9,9 @@
  *      canceled. No other partition can get the vote meanwhile, so two sides never fence each other.
  *   3. The master names a successor and steps down.
  *
- * If a pending operation succeeds in step 2, the partition casts the vote again. No turn begins while
- * neither node of a pair has a network; see network_wait_step(). Like the ranking, this file only
- * affects who is elected and when. See qdisk-protocol(7), "If fencing fails". */
+ * Once an operation has succeeded, even in step 2, the partition casts the vote and its turn has no
+ * limit. No turn begins while neither node of a pair has a network; see network_wait_step(). Like the
+ * ranking, this file only affects who is elected and when. See qdisk-protocol(7), "If fencing fails". */
 #include "internal.h"
 
 /* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */
@@ -116,9 +116,17 @@ static qd_mask unfenced_nodes(const struct qd_state *s, const struct qd_input *i
 	return nodes & s->partition.separated;
 }
 
+/* Return true if this partition has fenced a node since the network failed. It may have to fence one
+ * node at a time, and a handover in between would let the remaining losers reset the winners. */
+static bool has_fenced(const struct qd_state *s, const struct qd_input *in)
+{
+	return s->partition.has_fenced || in->probe.progress.has_fenced;
+}
+
+/* A target loses power, and so is no longer separated, before its operation ends. */
 static bool daemon_is_fencing(const struct qd_state *s)
 {
-	for_each_node (id, s->partition.separated) {
+	for_each_node (id, peers(s)) {
 		if (qd_peer_being_fenced(peer_of(s, id)))
 			return true;
 	}
@@ -188,7 +196,7 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	}
 	turn->failed &= s->partition.separated;
 	unfenced = unfenced_nodes(s, in);
-	if (!unfenced) {
+	if (!unfenced || has_fenced(s, in)) {
 		*turn = (struct qd_turn){ .failed = turn->failed };
 		return;
 	}

@@ -179,6 +179,69 @@ SCENARIO(winner_that_has_forgotten_the_partition_still_passes_the_turn)
 	EXPECT(!w->node[0].on, "node 1 was not fenced");
 }
 
+/* ---- Three to five nodes ---- */
+
+/* The last two nodes, of which the very last runs the services, lose a split. */
+static void two_losers_are_fenced_serially(struct sim_world *w, const char *groups, qd_mask broken)
+{
+	const uint32_t nodes = (uint32_t)strlen(groups);
+
+	for (uint32_t run = 0; run < 4; run++) {
+		cluster_start(w, nodes, /* freezes */ run % 2, run / 2 ? 30000 : 11000);
+		for (uint32_t i = 0; i < nodes; i++) {
+			w->node[i].pacemaker.device_works = w->node[i].pacemaker.serial = true;
+			w->node[i].pacemaker.broken = broken;
+		}
+		sim_by_id(w, nodes)->pacemaker.serves = true;
+		network_fails(w, groups);
+		sim_stage_wait(w, 100000);
+		for (uint32_t id = 1; id <= nodes; id++)
+			EXPECT(sim_by_id(w, id)->on == (id < nodes - 1 || qd_has(broken, id)),
+			       "the wrong nodes were fenced");
+		expect_winner(w, 1);
+	}
+}
+
+SCENARIO(winner_that_has_fenced_one_node_may_fence_the_next)
+{
+	two_losers_are_fenced_serially(w, "abc", /* broken */ 0);
+	two_losers_are_fenced_serially(w, "aabb", /* broken */ 0);
+	two_losers_are_fenced_serially(w, "aaabb", /* broken */ 0);
+}
+
+SCENARIO(winner_that_has_fenced_one_node_keeps_quorum_if_the_next_device_is_broken)
+{
+	two_losers_are_fenced_serially(w, "aabb", /* broken */ qd_bit(4));
+}
+
+/* All nodes lose each other. Those without services merge before, during or after their turns. */
+SCENARIO(majority_that_forms_after_a_switch_outage_gets_a_turn)
+{
+	for (uint32_t run = 0; run < 16; run++) {
+		const uint32_t nodes = 3 + run % 2;
+
+		cluster_start(w, nodes, /* freezes */ run / 2 % 2, 1000);
+		w->node[1].pacemaker.serves = true;
+		sim_stage_networks(w, nodes == 3 ? "abc" : "abcd");
+		sim_stage_wait(w, 12000 + run / 4 * 20000);
+		sim_stage_networks(w, nodes == 3 ? "aba" : "abaa");
+		w->node[0].pacemaker.device_works = true;
+		AWAIT(!w->node[1].on, 40000);
+	}
+}
+
+SCENARIO(running_turn_restarts_when_the_partition_gains_a_member)
+{
+	cluster_start(w, 4, /* freezes */ true, 1000);
+	network_fails(w, "abcd");
+	sim_stage_wait(w, QD_TURN_MS / 2);
+	sim_stage_networks(w, "aacd");
+	sim_stage_wait(w, QD_TURN_MS - 1000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_OVER, 0, 0, 0) == 0,
+	       "the old turn has run out");
+	AWAIT(handovers(w) == 1, QD_TURN_MS);
+}
+
 /* ---- If both nodes lose the network ---- */
 
 #define MERGE_MS	6600u /* token + consensus */

@@ -46,6 +46,7 @@ static void setup(void)
 {
 	memset(&d, 0, sizeof(d));
 	d.params.node_id = 1;
+	d.params.nodes = 7;
 	d.params.fencing = true;
 	clock_ms = 1000;
 	pings = network_probes = 0;
@@ -200,6 +201,27 @@ TEST(pacemaker_counts_as_idle_from_the_start_of_the_read, pacemaker_must_fence)
 	history_shows("1 40000");
 	is(d.engine.probe.progress.idle_ms, 2000);
 	assert_true(d.engine.probe.progress.has_failed);
+}
+
+TEST(operation_against_a_node_that_has_fallen_silent_is_awaited_too, pacemaker_must_fence)
+{
+	d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3);
+	history_shows("1 40000");
+	is(d.probes.history.node, 3);
+	is(d.engine.probe.progress.idle_ms, 0);
+	history_shows("1 40000");
+	is(d.engine.probe.progress.idle_ms, 1000);
+}
+
+TEST(only_a_success_since_the_network_failure_shows_that_fencing_works, pacemaker_must_fence)
+{
+	d.fence_news.fenced[2].heard_ms = clock_ms - 1;
+	d.fence_news.confirmed[2].heard_ms = clock_ms + 1;
+	history_shows("1 40000");
+	assert_false(d.engine.probe.progress.has_fenced);
+	d.fence_news.fenced[2].heard_ms = clock_ms;
+	history_shows("1 40000");
+	assert_true(d.engine.probe.progress.has_fenced);
 }
 
 TEST(success_since_the_partition_overrides_an_outdated_survey, pacemaker_must_fence)

@@ -400,7 +400,6 @@ TEST(master_waits_for_its_agent_before_it_steps_down, pacemaker_does_not_fence)
 	is(written()->ext.successor, 2);
 }
 
-/* Node 3 could take over, but the agent for node 2 is still running. */
 TEST(handover_waits_until_an_unfit_member_has_withdrawn_its_vote, master)
 {
 	peer(3)->ext.flags |= QD_EXT_SCORE_LOW;
@@ -423,7 +422,8 @@ TEST(handover_waits_until_an_unfit_member_has_withdrawn_its_vote, master)
 	is(written()->ext.successor, 2);
 }
 
-TEST(turn_does_not_pass_to_a_third_partition_while_an_agent_runs, master)
+/* Each of the three nodes is alone, and the master has to fence the other two. */
+static void all_are_separated(void)
 {
 	traffic_stalls();
 	peer_ring(2, 3, qd_bit(2));
@@ -434,13 +434,33 @@ TEST(turn_does_not_pass_to_a_third_partition_while_an_agent_runs, master)
 	m.in.probe.progress =
 		(struct qd_fence_progress){ .unfenced = qd_bit(2) | qd_bit(3), .freezes = true };
 	cycles(2);
+}
+
+/* Node 3 could take over, but the agent for node 2 is still running. */
+static void agent_outlasts_the_turn(bool cuts_power, enum qd_fence_result result)
+{
+	all_are_separated();
 	fencing_is_requested();
+	if (cuts_power)
+		stop_heartbeats(2, 6);
 	cycles(TURN_CYCLES + 2);
 	is(m.logged[QD_LOGMSG_TURN_OVER], 0);
-	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_FAILED);
+	fencing_ends(2, PEER_INCARNATION(2), result);
 	cycle();
-	is(m.logged[QD_LOGMSG_TURN_OVER], 1);
 }
+
+CASE(turn_does_not_pass_to_a_third_partition_while_an_agent_runs, master,
+     agent_outlasts_the_turn(/* cuts_power */ false, QD_FENCE_FAILED),
+     is(m.logged[QD_LOGMSG_TURN_OVER], 1))
+CASE(turn_has_no_limit_once_the_agent_of_the_daemon_has_succeeded, master,
+     agent_outlasts_the_turn(/* cuts_power */ true, QD_FENCE_SUCCESS), cycles(2 * TURN_CYCLES),
+     is(m.logged[QD_LOGMSG_TURN_OVER], 0))
+CASE(fencing_before_the_network_failure_does_not_prolong_the_turn, master,
+     m.s.partition.has_fenced = true, all_are_separated(), cycles(TURN_CYCLES + 2),
+     is(m.logged[QD_LOGMSG_TURN_OVER], 1))
+CASE(confirmation_does_not_prolong_the_turn, master, all_are_separated(), stop_heartbeats(2, 1),
+     fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_SUCCESS), cycles(TURN_CYCLES + 2),
+     is(m.logged[QD_LOGMSG_TURN_OVER], 1))
 
 TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 {
