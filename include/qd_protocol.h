@@ -132,7 +132,6 @@ struct qd_fencing_input {
 	 * not used. Storage fencing leaves the victim running, and sbd or a watchdog relies
 	 * on its loss of quorum or of the disk. */
 	bool may_leave_running;
-	bool freezes; /* Pacemaker's no-quorum-policy is "freeze" */
 	/* The periodic test on this node has found that it cannot fence some peer. The protocol makes
 	 * no decision from this; it only publishes it as QD_EXT_DEVICE_FAILS for status
 	 * displays. */

@@ -276,7 +276,6 @@ void pacemaker_watch_tick(struct daemon *d)
 						  .forgotten = forgotten,
 						  .pacemaker_starts = starts,
 						  .may_leave_running = w->survey.may_leave_running,
-						  .freezes = w->survey.cluster.freezes,
 						  .guests = w->survey.guests,
 						  .device_fails = peer_device_fails(d) });
 	d->snapshot.suspension = suspension_of(d);

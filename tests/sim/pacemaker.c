@@ -81,6 +81,5 @@ void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 	qd_engine_probed(&n->d.engine, probe);
 	qd_engine_set_fencing(&n->d.engine,
 			      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES,
-							 .startup = w->setup.startup,
-							 .freezes = p->freezes });
+							 .startup = w->setup.startup });
 }

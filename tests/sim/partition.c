@@ -87,8 +87,7 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 	if (w->setup.kind == SIM_SPLIT)
 		qd_engine_set_fencing(&n->d.engine,
 				      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES,
-								 .startup = w->setup.startup,
-								 .freezes = w->setup.freezes });
+								 .startup = w->setup.startup });
 	if (!s->partition.nodes) {
 		n->d.engine.probe.progress = (struct qd_fence_progress){ 0 };
 		return;

@@ -574,12 +574,10 @@ static const char *outage_mode_obstacle(const struct qd_params *p)
 }
 
 /* In a larger cluster, outage mode makes the last man standing wait for the fencing of all other
- * nodes. A file with explicit timings therefore keeps CMAN's behavior there. */
+ * nodes, and Pacemaker stops its services meanwhile. The default keeps CMAN's behavior there. */
 static bool outage_mode_is_default(const struct resolver *l)
 {
-	if (!l->params->fencing || !has_power_fencing(l->config))
-		return false;
-	return l->params->node_count == 2 || !timings_are_explicit(&l->settings);
+	return l->params->node_count == 2 && l->params->fencing && has_power_fencing(l->config);
 }
 
 static void resolve_outage_mode(struct resolver *l)

@@ -49,21 +49,13 @@ bool qd_in_outage_mode(const struct qd_state *s)
  * each other in a partition, which the disk can decide. */
 static bool announces_majority(const struct qd_state *s, const struct qd_input *in)
 {
-	const qd_mask members = s->cs.members, one_less = members & (members - 1);
+	const qd_mask members = s->cs.members;
 
 	if (!cs_usable(&s->cs))
 		return s->guard.outage.announced;
 	if (!is_majority(s, members))
 		return s->guard.outage.announced && is_majority(s, qd_outage_blockers(s));
-	if (!qd_guard_granted(&s->guard, in->now_ms))
-		return s->guard.outage.announced;
-
-	if (in->fencing.freezes || !is_majority(s, ~one_less))
-		return true;
-
-	/* The next failure would leave a minority, which has no quorum until it has fenced the node, and
-	 * Pacemaker would stop the services meanwhile. So clear the flag once the vote does not need it. */
-	return s->guard.outage.announced && s->vote.reason != QD_REASON_IN_QUORATE_SET;
+	return s->guard.outage.announced || qd_guard_granted(&s->guard, in->now_ms);
 }
 
 /* The shutdown record of one of a pair keeps the flag, because its next daemon may start without the

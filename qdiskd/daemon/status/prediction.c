@@ -333,8 +333,8 @@ static void outcome_text(const struct status_snapshot *s, const struct outcome *
 		qd_text_add(text, size, " %s no quorum until fencing has succeeded",
 			    one_of(o->quorate) || o->one_wins ? "has" : "have");
 		if (status_stops_without_quorum(s))
-			qd_text_add(text, size,
-				    ", and ALL SERVICES STOP (no-quorum-policy is not freeze)");
+			qd_text_add(text, size, ", and ALL SERVICES STOP%s",
+				    s->node_count == 2 ? " (no-quorum-policy is not freeze)" : "");
 	} else {
 		status_add_list(text, size, s, o->quorate, o->one_wins ? " or " : " and ");
 		qd_text_add(text, size, " %s quorum with %u of %u votes",

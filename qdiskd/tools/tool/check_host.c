@@ -204,8 +204,8 @@ static void message_ignore(void *arg, enum fence_msg kind, const char *text)
 	(void)arg, (void)kind, (void)text;
 }
 
-/* Return true if "add-disk" would set no-quorum-policy=freeze for these nodes. */
-static bool freeze_is_safe(const struct cib *cib, qd_mask nodes)
+/* Return true if Pacemaker's fencing always turns these nodes off, as "add-disk" judges it. */
+static bool has_power_fencing(const struct cib *cib, qd_mask nodes)
 {
 	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
 	struct fence_session *s = fence_session_new(&task, NULL, message_ignore, NULL);
@@ -231,13 +231,19 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
 	static const char power[] =
 		"use fencing that always turns the node off; keep the policy, because DLM needs it";
-	const bool powers_off = freeze_is_safe(cib, p->nodes);
+	const bool powers_off = has_power_fencing(cib, p->nodes);
+	const bool may_freeze = p->node_count <= 2 || cib->has_dlm;
+	const bool should_freeze = may_freeze && powers_off;
 
 	if (cib->policy == CIB_POLICY_IGNORE)
 		check_add_finding(
 			report, QD_SEV_ERROR, "quorum-ignored",
-			powers_off || cib->has_dlm ? freeze : stop,
+			should_freeze || cib->has_dlm ? freeze : stop,
 			"Pacemaker's no-quorum-policy is ignore, so a partition without quorum starts resources and fences");
+	else if (cib->policy == CIB_POLICY_FREEZE && !may_freeze)
+		check_add_finding(
+			report, QD_SEV_WARNING, "quorum-policy", stop,
+			"Pacemaker's no-quorum-policy is freeze with more than two nodes, so a service could run twice if Pacemaker forgets a node that was lost together with its DC");
 	else if (cib->policy == CIB_POLICY_FREEZE && (powers_off || methods_decide(cib)))
 		check_add_finding(
 			report, QD_SEV_INFO, "quorum-policy", "",
@@ -246,11 +252,11 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", cib->has_dlm ? power : stop,
 			"Pacemaker's no-quorum-policy is freeze, but fencing may leave a node running, so its services could run on two nodes");
-	else if (p->outage_mode && powers_off)
+	else if (p->outage_mode && should_freeze)
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", freeze,
 			"outage mode is on and Pacemaker's no-quorum-policy is not freeze, so a node that must fence its peer before it regains quorum interrupts its own services");
-	else if (powers_off)
+	else if (should_freeze)
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", freeze,
 			"Pacemaker's no-quorum-policy is not freeze, so a brief loss of quorum, as when qdiskd restarts on the last running node, interrupts the services");

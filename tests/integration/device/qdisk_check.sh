@@ -448,7 +448,7 @@ no_method() {
 cib_with() {
 	local pair
 	{
-		echo '<cib><configuration><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources>'
+		echo '<cib><configuration><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/>'"${more_nodes:-}</nodes><resources>"
 		echo "<primitive id='f1' class='stonith' type='$1'><instance_attributes id='a'>"
 		for pair in "${@:2}"; do echo "<nvpair id=\"a-${pair%%=*}\" name=\"${pair%%=*}\" value=\"${pair#*=}\"/>"; done
 		echo '</instance_attributes></primitive></resources></configuration></cib>'
@@ -511,10 +511,17 @@ outage_mode_needs_freeze() {
 		policy_is_rated info freeze fence_power && policy_is_rated '' stop fence_sbd &&
 		conf "$dev" && policy_is_rated '' stop fence_scsi
 }
+three_nodes_freeze_only_for_dlm() {
+	local more_nodes='<node id="3" uname="n3"/>'
+	sed -i '/name="n2"/ { p; s/2"/3"/g; }; s/votes="1"/votes="2"/' "$tmp/conf"
+	policy_is_rated warning freeze fence_power && grep -q policy=stop "$tmp/out" &&
+		policy_is_rated '' stop fence_power && policy_is_rated info freeze fence_power fstype=gfs2 &&
+		policy_is_rated warning stop fence_power fstype=gfs2 && conf "$dev"
+}
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 53
+plan 54
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -569,5 +576,6 @@ check fence_delays_are_reported_unless_they_are_zero delays
 check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
 check no_quorum_policy_is_rated_by_the_kind_of_fencing policies
 check no_quorum_policy_stop_is_reported_in_outage_mode outage_mode_needs_freeze
+check freeze_is_reported_on_three_nodes_without_dlm three_nodes_freeze_only_for_dlm
 check fence_test_says_so_if_there_is_nothing_to_test fence_without_file
 check findings_have_the_expected_severities_texts_and_remedies wording

@@ -177,9 +177,10 @@ node_join() {
 }
 
 cluster_conf() {	# SERVICE_NODE
-	local n
+	local n policy=stop
+	[ "$RIG_N" != 2 ] || policy=freeze
 	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
-	guide_resources "$1" | pacemaker_configure stonith-timeout=60s no-quorum-policy=freeze
+	guide_resources "$1" | pacemaker_configure stonith-timeout=60s no-quorum-policy=$policy
 	for n in $(all_nodes); do
 		packages_install "$n"
 		cluster_conf_print "$(guide_stanza)" | cluster_conf_install "$n"

@@ -120,7 +120,7 @@ SCENARIO(checker_excuses_majority_that_a_rebooted_node_completes_in_outage_mode)
 {
 	struct sim_setup s = sim_stage_default_times(4);
 
-	s.outage_mode = s.freezes = true;
+	s.outage_mode = true;
 	s.fence_ok_per_mille = 0;
 	sim_stage(w, s);
 	sim_stage_wait(w, 20000);

@@ -11,7 +11,7 @@ static void pair_runs(struct sim_world *w, uint64_t seed)
 	struct sim_setup s = sim_stage_default_times(2);
 
 	s.seed = seed;
-	s.outage_mode = s.freezes = s.master_wins = s.devices_act_last = true;
+	s.outage_mode = s.master_wins = s.devices_act_last = true;
 	s.without_cluster_conf = UINT32_MAX;
 	s.fence_min_ms = s.fence_max_ms = FENCE_DELAY_MS;
 	sim_stage(w, s);

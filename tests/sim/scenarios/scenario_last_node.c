@@ -11,7 +11,7 @@ static struct sim_node *last_node(struct sim_world *w, bool watchdog, bool has_d
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *n = &w->node[0];
 
-	s.outage_mode = s.freezes = true;
+	s.outage_mode = true;
 	s.watchdog = watchdog;
 	s.stall_reset = false;
 	sim_stage(w, s);

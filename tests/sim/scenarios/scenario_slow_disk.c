@@ -33,7 +33,6 @@ static struct sim_setup setup_of(uint32_t run)
 
 	s.seed = 1 + run;
 	s.outage_mode = true;
-	s.freezes = run / 4 % 2;
 	return s;
 }
 

@@ -10,7 +10,7 @@ static struct sim_setup setup_of(uint32_t nodes)
 {
 	struct sim_setup s = sim_stage_default_times(nodes);
 
-	s.outage_mode = s.freezes = true;
+	s.outage_mode = true;
 	s.startup_fence_delay_ms = DELAY_MS;
 	return s;
 }

@@ -154,7 +154,7 @@ cluster_leaves_and_joins_with_a_third_node() {
 		etc_copy cluster 2 && etc_copy cluster 3 || return 1
 	for n in 1 2 3; do on $n 'cman_tool join' || return 1; done
 	for n in 1 2 3; do on $n 'systemctl start pacemaker' || return 1; done
-	is_whole 1 2 3 && await served_by 1
+	is_whole 1 2 3 && on 1 'pcs property set no-quorum-policy=stop' && await served_by 1
 }
 
 last_man_standing_serves_the_page() {

@@ -342,8 +342,6 @@ TEST(engine_learns_what_limits_outage_mode, setup)
 {
 	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING, .may_leave_running = true });
 	assert_true(d.engine.fencing.may_leave_running);
-	assert_false(d.engine.fencing.freezes);
-	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING, .cluster.freezes = true });
+	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING });
 	assert_false(d.engine.fencing.may_leave_running);
-	assert_true(d.engine.fencing.freezes);
 }

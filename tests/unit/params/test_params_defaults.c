@@ -319,10 +319,13 @@ TEST(pair_that_turns_fencing_off_is_accepted_without_outage_mode, two)
 	assert_false(params.outage_mode);
 }
 
-TEST(larger_cluster_with_explicit_timings_has_startup_wait_but_no_outage_mode, three)
+TEST(larger_cluster_has_startup_wait_but_no_outage_mode_whatever_the_timings, three)
 {
 	resembles_the_guide();
 	is(params.startup_fence_delay_ms, 300000);
+	assert_false(params.outage_mode);
+	config.interval_ms = config.tko = QD_UNSET;
+	assert_accepted();
 	assert_false(params.outage_mode);
 }
 

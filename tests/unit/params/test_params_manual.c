@@ -78,9 +78,9 @@ TEST(table_in_the_manual_has_the_defaults_of_the_program)
 	assert_string_equal(manual, program);
 }
 
-CASE(notes_a_and_d_hold_for_three_nodes, NULL, resolve(CLUSTER_CONF, 3), is(params.master_wins, 0),
-     is(params.outage_mode, 1), resolve(EXPLICIT, 3), is(params.outage_mode, 0))
+CASE(notes_a_and_c_hold_for_three_nodes, NULL, resolve(CLUSTER_CONF, 3), is(params.master_wins, 0),
+     is(params.outage_mode, 0), resolve(EXPLICIT, 3), is(params.outage_mode, 0))
 CASE(note_c_holds_for_a_node_without_a_method, NULL, resolve(CLUSTER_CONF, 2),
      config.node[0].method_count = 0, assert_accepted(), is(params.outage_mode, 0))
-CASE(note_e_holds_without_allow_kill, NULL, resolve(EXPLICIT, 2), config.allow_kill = 0,
+CASE(note_d_holds_without_allow_kill, NULL, resolve(EXPLICIT, 2), config.allow_kill = 0,
      assert_accepted(), is(params.path_timeout_ms, 150000))

@@ -35,7 +35,6 @@ static void starts_as(uint32_t self_id, uint32_t nodes)
 	p.outage_mode = p.watchdog = p.self_fence_on_timeout = true;
 	p.fence_delay_ms = FENCE_DELAY;
 	qd_state_init(&m.s, &p, INCARNATION, m.tick_ms);
-	m.in.fencing.freezes = true;
 	m.in.cs.daemons = m.in.cs.daemons_since_join = p.nodes;
 	peers_are(others(), QD_STATE_RUN);
 	for_each_node (id, others()) {
@@ -209,11 +208,7 @@ CASE(announcement_ends_with_the_setting, trio, m.s.params.outage_mode = false, c
 CASE(announcement_survives_the_loss_of_corosync, trio, m.in.cs.connected = false, cycle(),
      is(announces(), true))
 
-/* Otherwise the last node would stop its services until it has fenced the second. */
-CASE(smallest_majority_announces_only_if_pacemaker_freezes, trio, nodes_die(4), cycles(LONG),
-     is(announces(), true), m.in.fencing.freezes = false, cycles(2), is(announces(), false))
-CASE(larger_majority_announces_whatever_the_policy, trio, m.in.fencing.freezes = false, cycles(2),
-     is(announces(), true))
+CASE(bare_majority_announces, trio, nodes_die(4), cycles(LONG), is(announces(), true))
 CASE(minority_announces_while_a_flagged_majority_may_exist, trio, is_alone(), cycles(2),
      is(announces(), true), peer(3)->ext.flags = 0, cycles(2), is(announces(), false))
 

@@ -56,7 +56,7 @@ cluster_is_set_up() {
 	program_wrap 1 crm 'case $* in *"disable --now qdiskd") exit 0 ;; esac; [ ! -e /run/no-push ] || exit 0'
 	await 180 service_start_time > /dev/null 2>&1
 	everywhere .vote.state cast
-	policy_is freeze
+	policy_is stop
 	# shellcheck disable=SC2016	# expanded inside the node
 	program_wrap 1 corosync-cfgtool '[ ! -e /run/stall ] || { : > /run/stalled; while [ -e /run/stall ]; do sleep 0.1; done; exit 1; }
 		[ ! -e /run/instead ] || { line=$(cat /run/instead); rm /run/instead; eval "$line"; exit 1; }'
@@ -73,6 +73,8 @@ show_executes_nothing() {
 	output_has 'crm corosync push n2 n3'
 	tool 1 0 remove-node n3 --show
 	output_has '^-.*name: n3'
+	output_has 'no-quorum-policy from stop to freeze'
+	policy_is stop
 	tool 1 0 replace-disk /dev/qdata --show
 	tool 1 0 remove-disk --show
 	node_exec 1 test ! -e /run/executed
@@ -173,7 +175,10 @@ stopped_node_is_removed() {
 	everywhere '.visible | length' 2
 	tool 1 1 set reboot=0 --yes
 	output_has 'n3 is not online'
+	# A cluster that began as a pair still has the policy that add-disk has saved.
+	node_exec 1 crm_attribute --name qdisk-saved-no-quorum-policy --update default
 	tool 1 0 remove-node n3 --yes
+	policy_is freeze
 	everywhere .corosync.expected_votes 3
 	refute grep -w n3 <(files; node_exec 2 cibadmin --query --scope configuration)
 }
