@@ -297,12 +297,27 @@ static void peer_fill(struct status_node *row, const struct qd_state *state, uin
 	memcpy(row->version, b->ext.version, sizeof(row->version));
 }
 
+/* Return true if the peer runs in another partition and has not been fenced. Only the disk is asked,
+ * because Pacemaker may have forgotten the node. A node that has not been quorate since its corosync
+ * started, as after a fencing, has started no service. */
+static bool runs_unfenced(const struct status_node *row, const struct qd_state *state)
+{
+	const struct qd_peer *m = &state->peer[row->id - 1];
+
+	if (qd_has(state->cs.members, row->id) || qd_runs_without_disk(state))
+		return false;
+	if (!(row->up || row->waiting) || row->missed > STATUS_MISSED_MAX)
+		return false;
+	return (m->block.ext.flags & QD_EXT_WAS_QUORATE) &&
+	       m->fabric_fenced_incarnation != m->block.incarnation;
+}
+
 static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
 {
 	struct status_snapshot *s = &d->snapshot;
 	uint32_t master = state->master;
 
-	s->initializing = 0;
+	s->initializing = s->unfenced = 0;
 	for (uint32_t i = 0; i < s->node_count; i++) {
 		struct status_node *row = &s->node[i];
 
@@ -320,6 +335,8 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 		if (strcmp(row->device, d->fence_monitor.problem[row->id - 1]) != 0)
 			memcpy(row->device, d->fence_monitor.problem[row->id - 1],
 			       sizeof(row->device));
+		if (runs_unfenced(row, state))
+			s->unfenced |= qd_bit(row->id);
 		if (row->state == QD_STATE_INIT && row->missed == 0)
 			s->initializing |= qd_bit(row->id);
 	}

@@ -208,6 +208,19 @@ static void find_fencing(struct problem_search *f)
 	}
 }
 
+/* Only the partition with quorum may be advised to fence. */
+static void find_unfenced(struct problem_search *f)
+{
+	char name[STATUS_NAME_LEN];
+
+	for_each_node (id, status_quorate(f->s) ? f->s->unfenced : 0)
+		add_problem(
+			f, f->s->pacemaker.cluster.freezes ? CRITICAL : WARNING,
+			"if this persists, fence that node or repair the cluster network",
+			"%s runs in another partition and is not known to be fenced, so it may still run services",
+			status_node_name(f->s, id, name));
+}
+
 static void find_fence_device(struct problem_search *f)
 {
 	const struct status_snapshot *s = f->s;
@@ -704,6 +717,7 @@ const struct problem_type problem_types[] = {
 	{ "storage-access", .find = find_storage_access, .logged = true,
 	  .begin_event = "fence-device-down", .end_event = "fence-device-up" },
 	{ "fencing", .find = find_fencing },
+	{ "unfenced-node", .find = find_unfenced },
 	{ "fence-device", .find = find_fence_device, .logged = true,
 	  .begin_event = "fence-device-down", .end_event = "fence-device-up" },
 	{ "fencing-suspended", .find = find_suspension, .logged = true,

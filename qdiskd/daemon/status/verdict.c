@@ -59,6 +59,9 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (status_freeze_is_unsafe(s)) {
 		qd_text_add(text, sizeof(text), "is NOT PROTECTED: a service could run twice.");
+	} else if (s->unfenced) {
+		qd_text_add(text, sizeof(text),
+			    "is NOT PROTECTED: a node runs in another partition.");
 	} else if (s->traffic_stalled) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: a failure may be in progress.");

@@ -274,3 +274,25 @@ TEST(completed_fencing_does_not_hide_a_failure_for_the_next_incarnation, success
 	n2->evicted_incarnation = ++n2->block.incarnation;
 	fencing_is(STATUS_FENCING_WAITS);
 }
+
+/* ---- A node in another partition ---- */
+
+static void n2_is_separated(void)
+{
+	setup();
+	n2->block.ext.flags = QD_EXT_WAS_QUORATE;
+	take();
+	is(s->unfenced, 0);
+	state->cs.members = 5;
+	take();
+	is(s->unfenced, qd_bit(2));
+}
+
+CASE(node_that_has_booted_into_a_partition_needs_no_fencing, n2_is_separated,
+     n2->block.ext.flags = 0, take(), is(s->unfenced, 0))
+CASE(node_that_is_cut_off_from_storage_is_fenced, n2_is_separated,
+     n2->fabric_fenced_incarnation = INCARNATION, take(), is(s->unfenced, 0))
+CASE(silent_node_is_not_said_to_run, n2_is_separated, n2->missed = 5, take(), is(s->unfenced, 0))
+CASE(separated_node_still_runs_after_it_has_stepped_down, n2_is_separated, n2->up = false, take(),
+     is(s->unfenced, 0), n2->block.state = QD_STATE_NONE, n2->block.online = 7, take(),
+     is(s->unfenced, qd_bit(2)))

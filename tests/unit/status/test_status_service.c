@@ -512,3 +512,29 @@ CASE(freeze_is_critical_without_fencing, trio, cluster->freezes = true, expect(S
 CASE(stop_is_not_advised_with_dlm, trio,
      cluster->freezes = snapshot.pacemaker.may_only_isolate = snapshot.pacemaker.has_dlm = true,
      freeze_is_critical("storage fencing"), has(reply, "DLM needs it"), lacks(reply, "=stop"))
+
+/* ---- Two of three nodes ---- */
+
+static void n3_is_offline(void)
+{
+	trio();
+	snapshot.corosync.members = snapshot.quorate_set = cluster->nodes.online = N1 | N2;
+	snapshot.outage.possible = true;
+}
+
+CASE(restart_on_the_last_survivor_is_predicted_without_advising_freeze, n3_is_offline,
+     expect("would INTERRUPT ALL SERVICES", ALL), has(reply, "ALL SERVICES STOP"),
+     lacks(reply, "freeze"))
+
+TEST(running_node_that_pacemaker_calls_offline_is_reported, n3_is_offline)
+{
+	cluster->freezes = true;
+	expect(SURVIVES, ALL);
+	snapshot.unfenced = N3;
+	freeze_is_critical("n3 runs in another partition");
+	cluster->freezes = false;
+	expect("is NOT PROTECTED", ALL);
+	snapshot.corosync.quorate = false;
+	(void)status_json(&snapshot, NOW_MS, reply, sizeof(reply));
+	lacks(reply, "fence that node");
+}
