@@ -105,7 +105,7 @@ check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh tests/integration/cluster/cman/libcman_*.sh))
 check_cluster := $(sort $(wildcard tests/lib/rig/*_test.sh)) \
-	tests/integration/service/service.sh tests/integration/service/cable.sh \
+	$(patsubst %,tests/integration/service/%.sh,even_split service cable) \
 	$(filter-out $(check_cman),$(sort $(wildcard tests/integration/cluster/*/*.sh)))
 # The longest cluster scripts begin first, so that no lane is left running alone at the end.
 check_long := $(patsubst %,tests/integration/cluster/%.sh, \

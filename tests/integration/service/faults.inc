@@ -31,7 +31,19 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	power_with_promotable:1:1:2:fast cluster_traffic_with_promotable:1:2:2:fast
 	wrong_ranking:1:1:2:fast wrong_ranking:1:2:2:fast cable_with_bridge:2:2:2:fast
 	cable_with_silent_gateway:1:2:2:fast service_port_with_management_gateway:2:2:2:fast
-	cluster_traffic_with_priority:1:2:2:fast request_after_disk_loss:1:1:2:fast"
+	cluster_traffic_with_priority:1:2:2:fast request_after_disk_loss:1:1:2:fast
+	lost_disk_after_power:3:1:3:fast partial_switch,1:2:2:3:fast"
+
+# These have four or five nodes. The fault's target and the next node are in a room of their own.
+LARGER_CASES="split:3:1:4:late split:3:4:4:late split:3:3:4:fast split:4:1:5:fast split:4:5:5:late split:1:3:5:late
+	split_concurrent:3:1:4:late split_concurrent:1:1:5:late split_frozen:3:1:4:late split_frozen:4:5:5:late
+	split_with_broken_bmc:3:1:4:late split_with_broken_bmc:4:1:5:fast
+	room_power:1:1:4:late room_power:1:1:5:fast room_power_and_bmcs:1:3:4:fast room_power_and_bmcs:1:3:5:fast
+	partial_switch,1:1:1:4:fast partial_switch,2:1:1:5:fast
+	power_until_one_is_left:1:4:4:fast power_until_one_is_left:1:1:5:fast"
+
+# is_even_split CASE: succeed if half of the nodes are lost at once, which no plain majority survives.
+is_even_split() { [[ $1 == split*:4:???? || $1 == room_power*:4:???? ]]; }
 
 # expected_failure CASE: print the counts in which the case is known to be worse than without a
 # quorum disk, a colon, and the reason. The case fails unless exactly those are worse, so that its
@@ -56,7 +68,7 @@ intended_difference() {
 	request_with_hung_qdiskd:1:2:3:*) echo "restarts resets unfenced downtime: $tko" ;;
 	power_and_disk:*:2:fast | request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
-	power_and_disk:*:3:fast) echo "lost: three nodes have no outage mode" ;;
+	power_and_disk:*:3:fast | lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
 	esac
 }
 
@@ -74,6 +86,9 @@ loss_of() {
 	cluster_traffic_with_promotable | standby | direct_cable | read_only_bmc) echo network ;;
 	one_way | one_way_with_udpu | boot_into_partition) echo network ;;
 	switch | switch_with_disk | back_end_switch_with_disk) echo network ;;
+	split | split_concurrent | split_frozen) echo network ;;
+	split_with_broken_bmc | room_power* | partial_switch | power_until_one_is_left | lost_disk_after_power)
+		echo "none: it consists of several failures, and each prediction is for one" ;;
 	lost_disk) echo path ;;
 	power_and_bmc | no_bmc) echo "none: the predictions assume that a working fence device stays reachable" ;;
 	wrong_ranking) echo "none: the status doubts a fence device that fails its test, but this one still fences" ;;
@@ -117,7 +132,7 @@ cause_of() {
 without_router() {
 	case $1 in
 	direct_cable) ;;
-	switch*) all_nodes ;;
+	switch* | partial_switch) all_nodes ;;
 	*cable* | *port*) echo "$2" ;;
 	esac
 }
@@ -253,6 +268,96 @@ fault_request_with_hung_qdiskd() {
 }
 after_death() { ! await 300 has_died "$1" || "${@:2}"; }
 has_died() { [ -n "$(node_deaths "$1" 0)" ]; }
+
+# ---- Three to five nodes ----
+
+# room_of NODE, outside_room_of NODE: print the nodes of the room with that node and the next, or the others.
+room_of() { echo "$1 $(($1 + 1))"; }
+outside_room_of() { seq "$RIG_N" | grep -vx -e "$1" -e $(($1 + 1)) | xargs; }
+
+# rooms_split NODE: the two rooms lose each other. The BMCs and the client still reach both.
+rooms_split() {
+	local a b
+	may_report 'partition|unknown|fence-request' "$(all_nodes)"
+	a=$RIG_NET.$1-$RIG_NET.$(($1 + 1)) b=$RIG_NET.0/29
+	in_switch nft "add table bridge rig
+		add chain bridge rig forward { type filter hook forward priority 0; }
+		add rule bridge rig forward ip saddr $a ip daddr $b ip daddr != $a drop
+		add rule bridge rig forward ip daddr $a ip saddr $b ip saddr != $a drop"
+	unreachable "$1" "$(outside_room_of "$1" | cut -d ' ' -f 1)"
+}
+
+# Pacemaker fences one node at a time. Either half may lose an even split, but the side that loses the
+# first node must lose all, and the other side none.
+prepare_split() { gateway_add && property_set concurrent-fencing false; }
+fault_split() {
+	rooms_split "$1"
+	await 180 some_node_died
+	must_die=$(room_of "$1")
+	[ "$RIG_N" != 4 ] || has_died "$1" || has_died $(($1 + 1)) || must_die=$(outside_room_of "$1")
+	faulty+=" $must_die"
+}
+
+# The same with concurrent fencing, which Pacemaker would otherwise limit on a busy machine.
+prepare_split_concurrent() { gateway_add && property_set concurrent-fencing true && property_set load-threshold 10000%; }
+fault_split_concurrent() { fault_split "$1"; }
+
+# The same with serial fencing and the policy that DLM needs.
+prepare_split_frozen() { prepare_split && property_set no-quorum-policy freeze; }
+fault_split_frozen() { fault_split "$1"; }
+
+# The room's second node cannot be fenced.
+prepare_split_with_broken_bmc() { prepare_split; }
+fault_split_with_broken_bmc() {
+	faulty+=" $(room_of "$1")"
+	bmc_remove $(($1 + 1))
+	rooms_split "$1"
+}
+
+# The room's nodes lose power, without or with their BMCs.
+fault_room_power() {
+	fault_power "$1"
+	truth_inject unknown $(($1 + 1)) fault_power $(($1 + 1))
+}
+fault_room_power_and_bmcs() {
+	bmc_remove "$1"
+	bmc_remove $(($1 + 1))
+	fault_room_power "$1"
+}
+
+# The switch restarts, which takes 30 seconds. That many ports stay dead, beginning with the node's.
+fault_partial_switch() {
+	local n
+	faulty+=" $(seq -s ' ' "$1" $(($1 + $2 - 1)))"
+	may_report 'partition|unknown|fence-request' "$(all_nodes)"
+	# shellcheck disable=SC2046	# a list of nodes
+	cable_down $(all_nodes)
+	unreachable "$(another_node "$1")" "$1"
+	nap 30
+	for n in $(all_nodes); do [[ " $faulty " == *" $n "* ]] || cable_up "$n"; done
+}
+
+# loss_is_over NODE: wait until the fencing has switched the node on, and the last node is at rest.
+loss_is_over() { await 180 node_on "$1" && await 180 cluster_at_rest "$(others "$1" | awk '{ print $NF }')"; }
+
+# All nodes but the last lose power, one after the other. A plain majority stops fencing halfway.
+fault_power_until_one_is_left() {
+	local n
+	for n in $(seq "$1" $((RIG_N - 1))); do
+		truth_inject unknown "$n" fault_power "$n"
+		if has_disk || [ $((2 * n)) -lt "$RIG_N" ]; then loss_is_over "$n"; fi
+		nap 5
+	done
+}
+
+# The node loses power and stays away. Then the others lose the disk.
+fault_lost_disk_after_power() {
+	fault_power "$1"
+	loss_is_over "$1"
+	nap 5
+	disk_dies "$(others "$1")"
+	disk_was_hit "$(another_node "$1")"
+}
 
 # ---- Particular networks and configurations ----
 

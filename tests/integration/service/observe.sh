@@ -12,7 +12,7 @@
 #	TWICE     1 if the service ever ran, or the database was promoted, on two nodes at once
 #	RESTARTS  1 if the service was stopped on a healthy node
 #	RESETS    the number of healthy nodes that were reset
-#	UNFENCED  1 if a node that the administrator asked to fence was not reset
+#	UNFENCED  1 if a node that had to be fenced was not reset
 #	DOWNTIME  the seconds for which the client got no page
 #	STALLED   the seconds of that downtime in which the nodes had to wait for a CPU
 #	PREDICTION  what 'qdisk-tool status' said before the fault: 'fails', 'survives', or 'undisturbed'
@@ -101,7 +101,7 @@ report() {	# SINCE
 		[ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
 	done
 	for n in $must_not_be_fenced; do resets=$((resets + $(fence_count "$n" "$1"))); done
-	[ -z "$must_die" ] || [ -n "$(node_deaths "$must_die" "$1")" ] || unfenced=1
+	for n in $must_die; do [ -n "$(node_deaths "$n" "$1")" ] || unfenced=1; done
 	echo "result $lost $twice $restarts $resets $unfenced $(downtime_s "$1") $(stalled_s) $prediction"
 }
 
@@ -182,7 +182,8 @@ run() {
 	IFS=+ read -r fault second <<< "$fault"
 	IFS=, read -r fault amount <<< "$fault"
 	POWER_WAIT=0
-	[ "$device" = fast ] || POWER_WAIT=4
+	[ "$device" != slow ] || POWER_WAIT=4
+	[ "$device" != late ] || BMC_LAG_S=11
 	TRANSPORT=knet
 	[[ $fault != *_with_udpu ]] || TRANSPORT=udpu
 	[[ $fault != *disk && $fault != *_disk_* ]] || LUN=faulty

@@ -10,8 +10,9 @@
 #
 # A case is FAULT:TARGET:SERVICE:NODES:DEVICE, such as cable:1:2:2:fast. The fault (faults.inc) hits
 # node TARGET while the service runs on node SERVICE. Node 1 is the master of the quorum disk. DEVICE
-# is fast, or slow for a fence device that needs 8 seconds more. FAULT+SECOND@NODE adds a second fault
-# two seconds later. Some faults take a number, as in short_pause,3.5.
+# is fast, slow for a fence device that needs 8 seconds more to report its success, or late for one that
+# cuts the power only after 11 seconds. FAULT+SECOND@NODE adds a second fault two seconds later. Some
+# faults take a number, as in short_pause,3.5.
 #
 # Each case is run on a cluster without a quorum disk, and on each kind of cluster with one
 # (clusters.inc). The latter is worse if it loses or restarts the service, runs it twice, resets more
@@ -19,6 +20,9 @@
 # waited for a CPU does not count. The test fails if the case is worse and faults.inc does not expect
 # that, or if 'qdisk-tool status' has predicted the wrong outcome. A second test fails if
 # 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
+#
+# A plain majority loses every even split, so such a case has no run without a quorum disk. The service
+# must run, and only once, and no node of the winning side may be reset or stop it.
 #
 # Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
 #                               can be resumed; remove it after changing the code
@@ -37,6 +41,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 COUNTS=(lost twice restarts resets unfenced)
 EXTRA_DOWNTIME_S=10
 
+# What an even split is compared with: no harm, and any downtime.
+REQUIRED_RESULT="0 0 0 0 0 9999 0.0 - -"
+
 # With two nodes, each role is hit with the service on each node. Any two choices of role, service
 # node, cluster size and device occur together in at least one of these places.
 PLACES="1:1:2:fast 1:2:2:slow 2:1:2:slow 2:2:2:fast 1:2:3:fast 2:1:3:slow"
@@ -52,7 +59,7 @@ all_cases() {
 			esac
 		done
 	done
-	tr -s ' \t' '\n' <<< "$SPECIAL_CASES"
+	tr -s ' \t' '\n' <<< "$SPECIAL_CASES $LARGER_CASES"
 }
 
 # random_pairs COUNT: print cases in which a node or its Pacemaker fails during a network fault.
@@ -71,15 +78,22 @@ random_pairs() {
 }
 
 is_case() {
-	[[ $1 =~ ^([a-z_]+)(,[0-9.]+)?(\+([a-z_]+)@[1-3])?:[1-3]:[1-3]:[23]:(fast|slow)$ ]] &&
+	[[ $1 =~ ^([a-z_]+)(,[0-9.]+)?(\+([a-z_]+)@[1-5])?:[1-5]:[1-5]:[2-5]:(fast|slow|late)$ ]] &&
 		declare -F "fault_${BASH_REMATCH[1]}" "fault_${BASH_REMATCH[4]:-cable}" > /dev/null
 }
 
 # result KIND CASE: print the counts of a finished run, or nothing.
-result() { tail -n 1 "$results/$2.$1.log" 2> /dev/null | sed -n 's/^result //p'; }
+result() {
+	if [[ $1 == none* ]] && is_even_split "$2"; then
+		echo "$REQUIRED_RESULT"
+	else
+		tail -n 1 "$results/$2.$1.log" 2> /dev/null | sed -n 's/^result //p'
+	fi
+}
 
 describe() {
 	local lost twice restarts resets unfenced downtime stalled prediction text
+	[ "$1" != "$REQUIRED_RESULT" ] || { echo "not run"; return; }
 	read -r lost twice restarts resets unfenced downtime stalled prediction _ <<< "$1"
 	text="down for $downtime s"
 	[ "$stalled" = 0.0 ] || text+=" ($stalled s waiting for a CPU)"

@@ -1,0 +1,108 @@
+#!/bin/bash
+# SPDX-License-Identifier: BSD-3-Clause
+# larger_clusters.sh: what no-quorum-policy means for three or more nodes. healthy.inc describes the
+# clusters. Each scenario has its own.
+#
+# Environment: PARTS  some of "last_man" and "forgotten" (default: both)
+# shellcheck source=tests/integration/cluster/fencing/healthy.inc
+. "$(dirname "$0")/../fencing/healthy.inc"
+# shellcheck source=tests/integration/service/watch.inc
+. "$RIG_DIR/../../integration/service/watch.inc"
+[ -z "${RIG_LONG:-}" ] || export RIG_LIMIT=${RIG_LIMIT:-3000}
+cluster_enter "$@"
+
+# ---- CMAN's last man standing, with "stop" ----
+
+guide_stanza() { echo "$stanza"; }
+
+last_man_standing_keeps_its_service() {
+	local n server
+	server=$(server_pid "$RIG_N")
+	for n in $(seq $((RIG_N - 1))); do
+		node_power_cut "$n"
+		await 180 node_on "$n"
+		# shellcheck disable=SC2046	# a list of nodes
+		await 180 pacemaker_online $(seq $((n + 1)) "$RIG_N")
+	done
+	never_lost_quorum "$RIG_N" "$since"
+	[ "$(server_pid "$RIG_N")" = "$server" ]
+}
+
+last_man() {	# NODES ATTRIBUTES HEURISTIC
+	stanza="<quorumd label='rig' $2>$3</quorumd>"
+	diag "$stanza"
+	cluster_replace conf "$1" "$1"
+	scenario last_man_standing_keeps_its_service
+}
+
+part_last_man() {
+	local timings="interval='0.3' tko='10'" heuristic="<heuristic program='qdisk-ping $ROUTER' tko='4'/>"
+	last_man 3 '' ''
+	long_or_skip last_man_standing_with_timings_or_heuristics || return 0
+	last_man 4 '' ''
+	last_man 3 "$timings" ''
+	last_man 3 '' "$heuristic"
+	last_man 3 "$timings" "$heuristic"
+}
+
+# ---- A node that Pacemaker forgets ----
+
+dc() { node_exec "$1" timeout 10 crmadmin -qD 2> /dev/null | tr -dc 0-9; }
+is_own_dc() { [ "$(dc "$1")" = "$1" ]; }
+
+# The switch fails, and the DC reboots meanwhile. The switch returns for all nodes but $owner, which ran
+# the service. Pacemaker may then adopt the empty status of the rebooted node, and call $owner offline.
+owner_is_lost_with_the_dc() {
+	rebooted=$(dc 1)
+	read -r owner witness <<< "$(others "$rebooted")"
+	resources_add '' "<rsc_location id='owner' rsc='web' node='n$owner' score='10000'/>"
+	await 90 served_by "$owner"
+	property_set dc-deadtime 20s
+	pacemaker_is_idle
+	servers_watch &
+	# shellcheck disable=SC2064	# the pid is wanted now
+	trap "kill $!" EXIT
+	cable_down 1 2 3
+	node_power_cut "$rebooted"
+	nap 20
+	node_boot "$rebooted"
+	corosync_start "$rebooted"
+	qdiskd_start "$rebooted"
+	pacemaker_start "$rebooted"
+	await 120 is_own_dc "$rebooted"
+	nap 10
+	cable_up "$rebooted" "$witness"
+}
+
+majority_takes_over_and_the_service_never_runs_twice() {
+	owner_is_lost_with_the_dc
+	await 300 is_served
+	refute grep 'runs twice' "$RIG_ST/events"
+}
+
+# Without its BMC, the node stays unfenced whether or not Pacemaker has forgotten it.
+status_reports_the_node_that_has_kept_its_service() {
+	local n
+	property_set no-quorum-policy freeze
+	owner_is_lost_with_the_dc
+	bmc_remove "$owner"
+	for n in "$witness" "$rebooted"; do
+		await 300 status_is "$n" '[.safe, (.problems[] | select(.name == "unfenced-node").level)] | join(" ")' 'false critical'
+	done
+	server_pid "$owner" > /dev/null
+	diag "Pacemaker shows: $(crm_mon_of "$witness" | grep -E 'OFFLINE|Node.*UNCLEAN')"
+}
+
+part_forgotten() {
+	local name
+	for name in majority_takes_over_and_the_service_never_runs_twice status_reports_the_node_that_has_kept_its_service; do
+		long_or_skip $name || continue
+		cluster_replace add 3 1
+		scenario $name
+	done
+}
+
+scenario_reset() { :; }
+
+for part in ${PARTS:-last_man forgotten}; do "part_$part"; done
+tap_done
