@@ -17,8 +17,8 @@
 /* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */
 #define LAST_REQUEST_MS 1000u
 
-/* The longest wait for the network. It covers the restart of a switch, and ends because a device
- * may be able to fence although it fails every probe. */
+/* The longest wait for the network once a node has carrier again. It covers the start of a switch,
+ * and ends because a device may be able to fence although it fails every probe. */
 #define NETWORK_WAIT_MS 300000u
 
 /* The time within which a gateway or a fence device answers a ping. */
@@ -40,9 +40,11 @@ static void silence_track(struct qd_state *s, uint64_t now_ms)
 
 	if (network_answers(s))
 		return;
-	if (!wait->silent_from_ms && partition_nodes_with(s, QD_EXT_NO_CARRIER) == s->params.nodes)
-		wait->silent_from_ms = now_ms;
-	if (wait->silent_from_ms && now_ms <= wait->silent_from_ms + NETWORK_WAIT_MS)
+	if (partition_nodes_with(s, QD_EXT_NO_CARRIER) == s->params.nodes)
+		wait->no_carrier_ms = now_ms;
+	if (!wait->silent_from_ms)
+		wait->silent_from_ms = wait->no_carrier_ms;
+	if (wait->silent_from_ms && now_ms <= wait->no_carrier_ms + NETWORK_WAIT_MS)
 		wait->silent_to_ms = now_ms;
 }
 

@@ -164,7 +164,7 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s)
 		{ "master-in-other-partition better-partition fencing-overdue", CHECK_NETWORK },
 		{ "network-wait",
 		  "check the switch; the wait ends shortly after a fence device or a gateway has "
-		  "answered, or after five minutes" },
+		  "answered, or five minutes after a link has returned" },
 		{ "io-pending heartbeat-overdue disk-failing disk-unresponsive",
 		  "check this node's connection to the quorum disk" },
 		{ "score-insufficient",

@@ -332,11 +332,12 @@ SCENARIO(gateway_ends_the_wait_if_the_device_fails_every_probe)
 	expect_takeover_by_node_2(w, MERGE_MS);
 }
 
-SCENARIO(wait_for_the_network_ends_after_five_minutes)
+SCENARIO(wait_for_the_network_ends_five_minutes_after_carrier_returns)
 {
 	pair_waits(w, 1);
+	EXPECT(!fencing_begins_within(w, 3 * NETWORK_WAIT_MS), "a node fences without carrier");
 	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
-	expect_takeover_by_node_2(w, NETWORK_WAIT_MS + MERGE_MS - 21000);
+	expect_takeover_by_node_2(w, NETWORK_WAIT_MS + MERGE_MS - 1000);
 }
 
 SCENARIO(death_of_the_peer_ends_the_wait_for_the_network)
