@@ -93,7 +93,7 @@ struct qd_fence_progress {
 	uint32_t limit_ms; /* the time after which an operation has certainly timed out */
 };
 
-/** The pause between two probes of a node that waits for the network, with or without the disk. */
+/** The pause between two probes of a separated node, with or without the disk. */
 #define QD_PROBE_PERIOD_MS 5000u
 
 /** The results so far of the probes that the protocol requests in struct qd_partition. */

@@ -72,25 +72,28 @@ static void on_device_message(void *arg, enum fence_msg kind, const char *text)
 	on_message(arg, kind, text);
 }
 
-/* A repeated probe of the network logs nothing, and its results count only when it has ended. */
-static void on_recheck_message(void *arg, enum fence_msg kind, const char *text)
+/* The probe of the network reports a missing carrier at once, and ends with a finding about the
+ * gateway. Its results replace those of its previous run. */
+static void on_network_message(void *arg, enum fence_msg kind, const char *text)
 {
-	struct daemon *d = arg;
+	struct probes *p = &((struct daemon *)arg)->probes;
+	uint32_t flags;
 
-	log_line(LOG_DEBUG, "%s", text);
-	if (kind == FENCE_MSG_RESULT)
-		d->probes.recheck_results |= (uint32_t)strtoul(text, NULL, 10);
-}
-
-static void on_recheck_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
-{
-	struct daemon *d = arg;
-
-	(void)now_ms;
-	if (outcome != FENCE_SUCCEEDED)
+	if (kind != FENCE_MSG_RESULT) {
+		log_line(LOG_DEBUG, "%s", text);
 		return;
-	d->probes.found.results &= ~NETWORK_RESULTS;
-	results_add(d, d->probes.recheck_results);
+	}
+	flags = (uint32_t)strtoul(text, NULL, 10);
+	p->network_results |= flags;
+	if ((flags & p->found.results & QD_EXT_NO_CARRIER) ||
+	    (p->repeats && p->network_results == (p->found.results & NETWORK_RESULTS)))
+		return; /* nothing has changed */
+	if ((flags & QD_EXT_NO_CARRIER) && (p->found.results & QD_EXT_CAN_FENCE)) {
+		p->found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
+		p->device_outdated = true;
+	}
+	p->found.results = (p->found.results & ~NETWORK_RESULTS) | p->network_results;
+	on_message(arg, kind, text);
 }
 
 /* For the race and the wait for the network, any sign that the device can be reached is enough. */
@@ -151,10 +154,8 @@ static void helper_start(struct daemon *d, struct fence_helper *helper, const ch
 		helper->on_message = on_history_message;
 	if (helper == &d->probes.race)
 		helper->on_message = on_race_message;
-	if (helper == &d->probes.recheck) {
-		helper->on_message = on_recheck_message;
-		helper->done = on_recheck_done;
-	}
+	if (helper == &d->probes.network)
+		helper->on_message = on_network_message;
 	rc = fence_helper_start(helper, &d->runner, name, &task, daemon_now_ms());
 	if (rc != 0)
 		log_line(LOG_WARNING,
@@ -182,6 +183,8 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 {
 	const char *name = daemon_node_name(d, id);
 
+	fence_helper_cancel(&d->probes.device, &d->runner);
+	d->probes.device_outdated = false;
 	d->probes.needs_query = d->fence_monitor.failures[id - 1] > 0 &&
 				fence_monitor_cannot_fence(&d->fence_monitor, id);
 	if (d->probes.needs_query)
@@ -203,11 +206,20 @@ static void device_probe_start(struct daemon *d, uint32_t id)
 	}
 }
 
+static void network_probe_start(struct daemon *d, bool repeats)
+{
+	struct probes *p = &d->probes;
+
+	p->repeat_id = d->engine.state.partition.repeat_id;
+	p->repeats = repeats;
+	p->network_results = 0;
+	helper_start(d, &p->network, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
+}
+
 static void probes_cancel(struct daemon *d)
 {
 	fence_helper_cancel(&d->probes.device, &d->runner);
 	fence_helper_cancel(&d->probes.network, &d->runner);
-	fence_helper_cancel(&d->probes.recheck, &d->runner);
 	fence_helper_cancel(&d->probes.pacemaker, &d->runner);
 	fence_helper_cancel(&d->probes.history.helper, &d->runner);
 	d->probes.history = (struct probe_history){ .helper = d->probes.history.helper };
@@ -222,7 +234,7 @@ static void probes_start(struct daemon *d, const struct qd_partition *partition)
 	p->found.results = 0;
 	p->begun_ms = daemon_now_ms();
 	device_probe_start(d, partition->probe_target);
-	helper_start(d, &p->network, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
+	network_probe_start(d, /* repeats */ false);
 	helper_start(d, &p->pacemaker, FENCE_TASK_PROBE_PACEMAKER, d->params.node_id);
 }
 
@@ -354,21 +366,6 @@ static void race_probe_tick(struct daemon *d)
 		     race_login_take(p) ? FENCE_TASK_PROBE_RACE : FENCE_TASK_PROBE_PING, id);
 }
 
-/* Repeat the probe of the network while the pair waits for it. The first results stay for one period,
- * because the peer may form its membership later, and must find them too. */
-static void recheck_tick(struct daemon *d)
-{
-	const struct qd_state *s = &d->engine.state;
-	struct probes *p = &d->probes;
-
-	if (!s->network_wait.active || p->recheck.running || p->recheck_id == s->outage.probe_id ||
-	    daemon_now_ms() < s->network_wait.since_ms + QD_PROBE_PERIOD_MS)
-		return;
-	p->recheck_id = s->outage.probe_id;
-	p->recheck_results = 0;
-	helper_start(d, &p->recheck, FENCE_TASK_PROBE_NETWORK, d->params.node_id);
-}
-
 void probes_tick(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
@@ -383,7 +380,10 @@ void probes_tick(struct daemon *d)
 	}
 	if (partition->probe_id != d->probes.found.id)
 		probes_start(d, partition);
-	recheck_tick(d);
+	if (partition->repeat_id != d->probes.repeat_id && !d->probes.network.running)
+		network_probe_start(d, /* repeats */ true);
+	if (d->probes.device_outdated)
+		device_probe_start(d, partition->probe_target);
 
 	/* A probe must not occupy a fence device that is about to be used. */
 	if (has_won || fence_busy(&d->fence, partition->probe_target))

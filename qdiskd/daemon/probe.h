@@ -34,12 +34,12 @@ struct probe_history {
 struct probes {
 	struct qd_probe found; /* the results so far */
 	struct fence_helper device, network, pacemaker;
-	bool needs_query; /* the device has failed its last test, so a ping does not count */
-	struct fence_helper
-		recheck;	  /* repeats the probe of the network while a pair waits for it */
-	uint32_t recheck_id;	  /* the qd_state.outage.probe_id for which it was started last */
-	uint32_t recheck_results; /* what it has found so far */
-	/* Probes the fence device for that wait, and for the race of a pair without the disk. */
+	bool needs_query;     /* the device has failed its last test, so a ping does not count */
+	bool device_outdated; /* the device's answer is older than a loss of carrier */
+	uint32_t repeat_id;   /* the qd_partition.repeat_id for which `network` was started last */
+	bool repeats;	      /* that was not its first run, so only a change is logged */
+	uint32_t network_results; /* what that run has found so far */
+	/* Probes the fence device while a pair waits for the network, or races without the disk. */
 	struct fence_helper race;
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
 	uint64_t race_login_ms; /* when it last logged in */

@@ -44,17 +44,29 @@ static void operation_end(struct sim_world *w, struct sim_node *n)
 	p->fenced |= hit;
 }
 
-/* The results change only when the protocol has asked for a probe. */
+/* As in qdiskd/daemon/probe.c, a result changes only when the protocol has asked for its probe, and a
+ * loss of carrier has the device probed again. */
 static uint32_t probe_results(const struct sim_world *w, struct sim_node *n)
 {
+	const uint32_t of_network =
+		QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_ANSWERS | QD_EXT_GATEWAY_SILENT;
+	const uint32_t device = sim_reaches_devices(w, n) ? QD_EXT_CAN_FENCE : 0u;
 	const struct qd_state *s = &n->d.engine.state;
 	struct sim_pacemaker *p = &n->pacemaker;
+	uint32_t results = n->d.engine.probe.results;
 
-	if (p->probes == s->partition.probe_id + s->outage.probe_id)
-		return n->d.engine.probe.results;
-	p->probes = s->partition.probe_id + s->outage.probe_id;
-	return QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) | p->network |
-	       (sim_reaches_devices(w, n) ? QD_EXT_CAN_FENCE : 0u);
+	if (n->d.engine.probe.id != s->partition.probe_id)
+		results = QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) | p->network | device;
+	if (p->repeat_id != s->partition.repeat_id) {
+		if ((p->network & ~results & QD_EXT_NO_CARRIER) && !device)
+			results &= ~(uint32_t)QD_EXT_CAN_FENCE;
+		results = (results & ~of_network) | p->network;
+	}
+	if (p->device_probe_id != s->outage.probe_id && s->network_wait.active)
+		results |= device;
+	p->repeat_id = s->partition.repeat_id;
+	p->device_probe_id = s->outage.probe_id;
+	return results;
 }
 
 void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)

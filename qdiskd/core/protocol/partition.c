@@ -2,7 +2,7 @@
 /* Choose the partition that keeps quorum when the network fails.
  *
  * When corosync's traffic stalls while all nodes keep writing heartbeats, each node probes its
- * surroundings once (qdiskd/daemon/probe.c) and records the results in its block. The probes check
+ * surroundings (qdiskd/daemon/probe.c) and records the results in its block. The probes check
  * a peer's fence device, the network and Pacemaker. Corosync needs several seconds to form the new
  * membership. At that moment, and before it casts the vote there, the master ranks the partitions.
  * If another partition ranks higher, the master steps down and names a successor, whose partition
@@ -130,6 +130,24 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 			     : 0;
 	if (p->nodes && p->had_turn)
 		p->results |= QD_EXT_FENCING_FAILS;
+}
+
+/* Decide when the probe of the network is repeated.
+ *
+ * A switch may drop a link seconds after the traffic has stalled, so a node of a pair watches its
+ * carrier until the separation. The results then stay for one period, because the peer may form its
+ * membership later, and must find them too. From then on, they follow the return of the network. */
+static void network_probe_repeat(struct qd_state *s, const struct qd_input *in)
+{
+	struct qd_partition *p = &s->partition;
+	const bool watches =
+		p->nodes && qd_count(s->params.nodes) == 2 && !(p->results & QD_EXT_NO_CARRIER);
+
+	if (p->separated && in->now_ms < p->repeat_ms)
+		return;
+	p->repeat_ms = in->now_ms + QD_PROBE_PERIOD_MS;
+	if (p->separated || watches)
+		p->repeat_id++;
 }
 
 /* ---- The ranking ---- */
@@ -479,6 +497,7 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	}
 	p->members = s->cs.members;
 	probes_step(s, in, out);
+	network_probe_repeat(s, in);
 	if (!qd_has(p->separated | departed_members(s), p->successor) ||
 	    (s->role != QD_STATE_MASTER && s->master_count))
 		p->successor = 0;

@@ -81,10 +81,8 @@ static void network_wait_step(struct qd_state *s, const struct qd_input *in, str
 
 	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way. */
 	wait->settled = wait->settled || is_cast_here(s);
-	if (!wait->settled && network_wait_applies(s, in)) {
+	if (!wait->settled && network_wait_applies(s, in))
 		wait->settled = wait->active = true;
-		wait->since_ms = in->now_ms;
-	}
 	if (!wait->active)
 		return;
 	if (in->now_ms >= wait->silent_to_ms + s->params.token_ms + s->params.consensus_ms) {

@@ -20,6 +20,9 @@
 /* The limit for the ping of a fence device. ping's own timeout does not cover name resolution. */
 #define DEVICE_PING_LIMIT_MS 2000u
 
+/* How often the carrier is checked while the gateway is being pinged. */
+#define CARRIER_PERIOD_MS 100u
+
 /* The exit status with which ping reports that no reply has arrived. */
 #define PING_NO_REPLY 1
 
@@ -28,16 +31,6 @@ enum fence_outcome fence_probe_result(const struct fence_session *s, uint32_t fl
 {
 	fence_log(s, FENCE_MSG_RESULT, "%u %s", flags, finding);
 	return FENCE_SUCCEEDED;
-}
-
-/* Return the exit status of ping, or -1 if it has not ended in time. */
-static int ping_run(struct fence_session *s, struct runner_command ping, uint64_t limit_ms)
-{
-	struct runner_job job = { .output = NULL };
-
-	ping.agent = "ping";
-	runner_job_start(&s->runner, &job, ping);
-	return runner_job_finish(&s->runner, &job, limit_ms);
 }
 
 /* ---- The fence device of another node ---- */
@@ -50,9 +43,14 @@ typedef bool (*device_test_fn)(struct fence_session *s, const struct qd_config *
  * too late for the ranking. A ping shows at once whether this node can still reach the device. */
 bool fence_address_answers(struct fence_session *s, const char *address)
 {
-	const struct runner_command ping = { .args = { "-nqc1", "-W0.3", "--", address } };
+	const struct runner_command ping = { .agent = "ping",
+					     .args = { "-nqc1", "-W0.3", "--", address } };
+	struct runner_job job = { .output = NULL };
 
-	return address[0] && ping_run(s, ping, DEVICE_PING_LIMIT_MS) == 0;
+	if (!address[0])
+		return false;
+	runner_job_start(&s->runner, &job, ping);
+	return runner_job_finish(&s->runner, &job, DEVICE_PING_LIMIT_MS) == 0;
 }
 
 static bool device_answers_ping(struct fence_session *s, const struct qd_config *config,
@@ -201,17 +199,19 @@ enum fence_outcome fence_probe_race(struct fence_session *s)
 /* The addresses that show which networks the cluster uses. */
 struct cluster_addresses {
 	struct sockaddr_storage link[CS_LINKS_MAX]; /* this node's addresses in corosync */
-	int link_count;				    /* negative if they are unknown */
+	int link_count;				    /* at least 1 */
 	const struct cib *cib;			    /* has those of the services; may be NULL */
 };
 
-static bool all_links_lack_carrier(const struct cluster_addresses *a)
+/* Report it, and return true, if no link has carrier. */
+static bool carrier_loss_report(const struct fence_session *s, const struct cluster_addresses *a)
 {
 	for (int i = 0; i < a->link_count; i++) {
 		if (network_has_carrier(&a->link[i]) != 0)
 			return false;
 	}
-	return a->link_count > 0;
+	(void)fence_probe_result(s, QD_EXT_NO_CARRIER, "no corosync link has carrier");
+	return true;
 }
 
 /* A gateway on another network, such as one for management, shows nothing about the cluster's. */
@@ -230,22 +230,41 @@ static bool cluster_uses(const char *interface, const void *arg)
 	return false;
 }
 
+/* Return the exit status of ping, or -1 if it has not ended in time. A silent gateway takes a second,
+ * so a node that `has_carrier` keeps checking that. */
+static int gateway_ping(struct fence_session *s, const struct cluster_addresses *a,
+			const char *gateway, bool has_carrier)
+{
+	const struct runner_command ping = { .agent = "ping",
+					     .args = { "-nqc1", "-i0.2", "-w1", gateway } };
+	struct runner_job job = { .output = NULL };
+
+	runner_job_start(&s->runner, &job, ping);
+	for (uint64_t ms = 0; has_carrier && ms < s->task.base_timeout_ms;
+	     ms += CARRIER_PERIOD_MS) {
+		if (runner_job_wait(&s->runner, &job, ms) || carrier_loss_report(s, a))
+			break;
+	}
+	return runner_job_finish(&s->runner, &job, s->task.base_timeout_ms);
+}
+
 enum fence_outcome fence_probe_network(struct fence_session *s)
 {
 	char gateway[NETWORK_GATEWAY_LEN];
-	const struct runner_command ping = { .args = { "-nqc1", "-i0.2", "-w1", gateway } };
 	struct cluster_addresses addresses;
+	bool has_carrier;
 	int status;
 
 	addresses.link_count = cs_link_addresses(s->task.self_id, addresses.link);
-	if (all_links_lack_carrier(&addresses))
-		(void)fence_probe_result(s, QD_EXT_NO_CARRIER, "no corosync link has carrier");
+	if (addresses.link_count <= 0)
+		return FENCE_UNDEFINED;
+	has_carrier = !carrier_loss_report(s, &addresses);
 	addresses.cib = fence_session_cib(s);
 	if (!network_gateway(cluster_uses, &addresses, gateway))
 		return fence_probe_result(
 			s, 0,
 			"there is no default gateway on a network of corosync or of the services");
-	status = ping_run(s, ping, s->task.base_timeout_ms);
+	status = gateway_ping(s, &addresses, gateway, has_carrier);
 	if (status == 0)
 		return fence_probe_result(s, QD_EXT_GATEWAY_ANSWERS, "the default gateway answers");
 	if (status == PING_NO_REPLY)

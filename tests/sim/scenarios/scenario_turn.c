@@ -309,6 +309,22 @@ SCENARIO(switch_restart_resets_no_node_of_a_pair)
 	}
 }
 
+SCENARIO(pair_waits_if_a_link_drops_late)
+{
+	for (uint32_t run = 0; run < 8; run++) {
+		struct sim_node *late = &w->node[run % 2];
+
+		switched_cluster_start(w, 2, /* freezes */ true);
+		sim_stage_networks(w, "ab");
+		late->group = 0;
+		late->pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
+		sim_stage_wait(w, 2000 + run / 2 * 1200);
+		late->group = 3;
+		late->pacemaker.network = QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT;
+		EXPECT(!fencing_begins_within(w, 30000), "a node fences without a network");
+	}
+}
+
 SCENARIO(second_switch_restart_is_awaited_too)
 {
 	pair_waits(w, 1);
@@ -449,18 +465,17 @@ SCENARIO(late_probe_results_do_not_interrupt_a_turn)
 	EXPECT(!w->node[1].co.reported_quorate, "node 2 has a turn beside a pending operation");
 }
 
-/* The daemon counts the period from since_ms before it replaces the first results. */
 SCENARIO(wait_for_the_network_probes_once_per_period_and_is_no_turn)
 {
 	const struct qd_state *s = &w->node[0].d.engine.state;
-	uint32_t probe_id;
+	uint32_t probe_id, repeat_id;
 
 	pair_waits(w, 1);
 	probe_id = s->outage.probe_id;
-	EXPECT(s->network_wait.since_ms > s->network_wait.silent_from_ms,
-	       "the start of the wait is not recorded");
+	repeat_id = s->partition.repeat_id;
 	sim_stage_wait(w, 10 * QD_PROBE_PERIOD_MS);
-	EXPECT(s->outage.probe_id - probe_id <= 11, "the probes are repeated too often");
+	EXPECT(s->outage.probe_id - probe_id <= 11 && s->partition.repeat_id - repeat_id <= 11,
+	       "the probes are repeated too often");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_OVER, 0, 0, 0) == 0,
 	       "a turn has run out during the wait");
 }

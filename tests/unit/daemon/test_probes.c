@@ -5,12 +5,13 @@
 
 #include "daemon_fixture.h"
 
-static unsigned pings, network_probes;
+static unsigned pings, network_probes, events;
 static unsigned logins, race_logins, history_reads;
 
 void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
 {
 	(void)daemon, (void)level, (void)name, (void)node, (void)text;
+	events++;
 }
 
 bool fence_busy(const struct fence *f, uint32_t node_id)
@@ -49,7 +50,7 @@ static void setup(void)
 	d.params.nodes = 7;
 	d.params.fencing = true;
 	clock_ms = 1000;
-	pings = network_probes = 0;
+	pings = network_probes = events = 0;
 	logins = race_logins = history_reads = 0;
 }
 
@@ -73,8 +74,8 @@ static void partition_wins(void)
 TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 {
 	traffic_stalls();
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
 	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
 	is(d.engine.probe.id, 1);
 	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_CARRIER);
 	traffic_stalls();
@@ -86,8 +87,8 @@ TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 TEST(failure_of_the_agent_replaces_the_reply_to_the_ping, setup)
 {
 	traffic_stalls();
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers a ping");
 	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
+	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers a ping");
 	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_CARRIER);
 	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
 	is(d.engine.probe.results, QD_EXT_NO_CARRIER);
@@ -315,8 +316,7 @@ static void wait_begins(void)
 	setup();
 	traffic_stalls();
 	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
-	d.engine.state.network_wait =
-		(struct qd_network_wait){ .since_ms = clock_ms, .active = true };
+	d.engine.state.network_wait.active = true;
 	d.engine.state.outage.probe_id = 1;
 	probes_tick(&d);
 }
@@ -337,49 +337,65 @@ CASE(wait_stops_probing_a_device_that_has_answered, wait_begins,
 CASE(end_of_the_wait_frees_the_device, wait_begins, d.engine.state.network_wait.active = false,
      probes_tick(&d), assert_false(d.probes.race.running))
 
-/* One period passes, and the repeated probe of the network ends in this way. */
-static void recheck_ends(const char *result, enum fence_outcome outcome)
-{
-	race_lasts(5);
-	assert_true(d.probes.recheck.running);
-	d.probes.recheck.on_message(&d, FENCE_MSG_RESULT, result);
-	d.probes.recheck.running = false;
-	d.probes.recheck.done(&d, outcome, clock_ms);
-	probes_tick(&d);
-	assert_false(d.probes.recheck.running);
-}
-
-TEST(wait_repeats_the_probe_of_the_network_and_replaces_its_results, wait_begins)
-{
-	assert_false(d.probes.recheck.running);
-	recheck_ends("0 interrupted", FENCE_FAILED);
-	is(d.engine.probe.results, QD_EXT_NO_CARRIER);
-	recheck_ends("8388608 silent", FENCE_SUCCEEDED);
-	is(d.engine.probe.results, QD_EXT_GATEWAY_SILENT);
-	recheck_ends("524288 answers", FENCE_SUCCEEDED);
-	is(d.engine.probe.results, QD_EXT_GATEWAY_ANSWERS);
-}
-
-TEST(recheck_keeps_all_its_findings_and_those_of_the_other_probes, wait_begins)
-{
-	d.probes.found.results |= QD_EXT_SERVING | QD_EXT_GATEWAY_ANSWERS;
-	race_lasts(5);
-	d.probes.recheck.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
-	d.probes.recheck.on_message(&d, FENCE_MSG_RESULT, "8388608 silent");
-	d.probes.recheck.done(&d, FENCE_SUCCEEDED, clock_ms);
-	is(d.engine.probe.results, QD_EXT_SERVING | QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT);
-}
-
-CASE(slow_recheck_is_not_started_twice, wait_begins, network_probes = 0, race_lasts(20),
-     is(network_probes, 1))
-CASE(recheck_of_an_earlier_stall_is_cancelled, wait_begins, race_lasts(5), traffic_stalls(),
-     assert_false(d.probes.recheck.running))
-
-TEST(race_neither_repeats_nor_changes_the_results_for_the_ranking, race_begins)
+TEST(race_does_not_change_the_results_for_the_ranking, race_begins)
 {
 	traffic_stalls();
 	race_lasts(20);
-	assert_false(d.probes.recheck.running);
 	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
 	is(d.engine.probe.results, 0);
+}
+
+/* ---- The repeated probe of the network ---- */
+
+static void network_reports(uint32_t flag)
+{
+	char result[32];
+
+	(void)snprintf(result, sizeof(result), "%u finding", flag);
+	d.probes.network.on_message(&d, FENCE_MSG_RESULT, result);
+}
+
+static void repeat_finds(uint32_t flag)
+{
+	d.probes.network.running = false;
+	d.engine.state.partition.repeat_id++;
+	probes_tick(&d);
+	assert_true(d.probes.network.running);
+	network_reports(flag);
+}
+
+TEST(network_is_probed_again_only_on_request_and_never_twice_at_once, setup)
+{
+	traffic_stalls();
+	d.engine.state.partition.repeat_id++;
+	probes_tick(&d);
+	is(network_probes, 1);
+	for (unsigned i = 0; i < 2; i++) {
+		d.probes.network.running = false;
+		probes_tick(&d);
+		is(network_probes, 2);
+	}
+}
+
+TEST(repeated_probe_replaces_its_results_and_logs_only_changes, wait_begins)
+{
+	network_reports(QD_EXT_GATEWAY_ANSWERS);
+	repeat_finds(QD_EXT_NO_CARRIER);
+	is(d.engine.probe.results, QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_ANSWERS);
+	network_reports(QD_EXT_GATEWAY_ANSWERS);
+	is(events, 2);
+	repeat_finds(QD_EXT_GATEWAY_SILENT);
+	is(d.engine.probe.results, QD_EXT_GATEWAY_SILENT);
+	is(events, 3);
+}
+
+TEST(late_loss_of_carrier_voids_the_answers_of_gateway_and_device, setup)
+{
+	traffic_stalls();
+	d.probes.found.results = QD_EXT_SERVING | QD_EXT_GATEWAY_ANSWERS | QD_EXT_CAN_FENCE;
+	repeat_finds(QD_EXT_NO_CARRIER);
+	is(d.engine.probe.results, QD_EXT_SERVING | QD_EXT_NO_CARRIER);
+	probes_tick(&d);
+	probes_tick(&d);
+	is(logins, 2);
 }

@@ -14,6 +14,7 @@
 
 static int link_count;
 static unsigned links_with_carrier;   /* bit N stands for link N */
+static unsigned checks_until_drop;    /* of all links; 0 if they do not drop */
 static const char *gateway_interface; /* that of the default route; NULL if there is none */
 
 /* The address family serves as the number of the link. */
@@ -27,6 +28,10 @@ int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_L
 
 int network_has_carrier(const struct sockaddr_storage *address)
 {
+	if (checks_until_drop && --checks_until_drop == 0) {
+		links_with_carrier = 0;
+		file("ping.ends", 0644, "");
+	}
 	return (links_with_carrier >> address->ss_family & 1) != 0;
 }
 
@@ -89,5 +94,13 @@ CASE(gateway_on_another_network_is_ignored, setup, gateway_interface = "eth1", p
 CASE(loss_of_carrier_is_reported_only_if_it_affects_all_links, setup, links_with_carrier = 2,
      probe(1), lacks(notes, "carrier"), links_with_carrier = 0, probe(1),
      has(notes, result(QD_EXT_NO_CARRIER, "no corosync link has carrier")))
-CASE(unknown_links_do_not_count_as_loss_of_carrier, setup, link_count = -ENOTCONN, probe(0),
-     REPORTS_ONLY(0, NO_GATEWAY))
+CASE(unknown_links_yield_no_result, setup, link_count = -ENOTCONN,
+     is(fence_probe_network(session_for(1)), FENCE_UNDEFINED), assert_string_equal(notes, ""))
+
+TEST(link_that_drops_during_the_ping_is_reported, setup)
+{
+	file("ping", 0755, "#!/bin/sh\nuntil test -e \"$0.ends\"; do sleep 0.05; done\nexit 1\n");
+	checks_until_drop = 3;
+	is(fence_probe_network(session_for(1)), FENCE_SUCCEEDED);
+	has(notes, result(QD_EXT_NO_CARRIER, "no corosync link has carrier"));
+}
