@@ -88,7 +88,8 @@ struct qd_fence_progress {
 	bool has_failed; /* an operation against a separated node has failed */
 	bool has_fenced; /* an operation against any node has succeeded since the probes began */
 	/* The start of the latest read of the fencing history that showed no pending operation. With
-	 * several unfenced nodes it is the earliest of these times. 0 if there was no such read. */
+	 * several unfenced nodes it is the earliest of these times. 0 if there was no such read,
+	 * or if the agent of an operation that has timed out may still be running. */
 	uint64_t idle_ms;
 	uint32_t limit_ms; /* the time after which an operation has certainly timed out */
 };

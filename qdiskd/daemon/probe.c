@@ -120,15 +120,14 @@ static void on_race_message(void *arg, enum fence_msg kind, const char *text)
 static void on_history_message(void *arg, enum fence_msg kind, const char *text)
 {
 	struct probe_history *h = &((struct daemon *)arg)->probes.history;
-	bool idle;
-	char *limit;
+	uint32_t idle, limit_ms;
 
-	if (kind != FENCE_MSG_RESULT) {
+	if (kind != FENCE_MSG_RESULT ||
+	    sscanf(text, "%u %u %u", &idle, &limit_ms, &h->timeout_ms) != 3) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
-	idle = strtoul(text, &limit, 10) != 0;
-	h->limit_ms = MAX(h->limit_ms, (uint32_t)strtoul(limit, NULL, 10));
+	h->limit_ms = MAX(h->limit_ms, limit_ms);
 	if (idle)
 		h->idle_ms[h->node - 1] = h->read_ms;
 }
@@ -275,6 +274,22 @@ static void history_poll(struct daemon *d, qd_mask nodes)
 	helper_start(d, &h->helper, FENCE_TASK_PROBE_HISTORY, h->node);
 }
 
+/* Return when no agent was last known to be fencing the node, or 0.
+ *
+ * If a request has queued behind another use of the device, Pacemaker reports a timeout while the agent
+ * still runs. After a failure that may be such a timeout, the history therefore proves nothing for as
+ * long as an operation may take. Nor does it before the listener has reported the result. */
+static uint64_t idle_ms(const struct daemon *d, uint32_t id)
+{
+	const struct probe_history *h = &d->probes.history;
+	const struct news_item *failure = &d->fence_news.failed[id - 1];
+	const bool timed_out = failure->heard_ms - failure->began_after_ms >= h->timeout_ms;
+
+	if (timed_out && h->idle_ms[id - 1] < failure->heard_ms + h->limit_ms)
+		return 0;
+	return qd_has(d->fence_news.pending, id) ? 0 : h->idle_ms[id - 1];
+}
+
 /*
  * Tell the protocol how far Pacemaker is in fencing the separated nodes; see core/protocol/turn.c.
  */
@@ -295,7 +310,7 @@ static void progress_update(struct daemon *d)
 	};
 
 	for_each_node (id, targets)
-		progress.idle_ms = MIN(progress.idle_ms, h->idle_ms[id - 1]);
+		progress.idle_ms = MIN(progress.idle_ms, idle_ms(d, id));
 
 	/* A Pacemaker whose state is unknown may have a pending operation too. */
 	if (survey->state != SURVEY_ABSENT && survey->state != SURVEY_STOPPED)

@@ -27,7 +27,8 @@ struct probe_history {
 	uint32_t node;		       /* the node whose history is being read, or was read last */
 	uint64_t read_ms;	       /* when that read began */
 	uint64_t idle_ms[QD_NODE_MAX]; /* the start of the last read without a pending operation */
-	uint32_t limit_ms; /* the longest time that an operation may take; 0 if unknown */
+	uint32_t limit_ms;   /* the longest time that an operation may take; 0 if unknown */
+	uint32_t timeout_ms; /* the shortest time after which one may time out */
 };
 
 /** State of the probes. All zero is the initial state. Times in ms are CLOCK_BOOTTIME. */

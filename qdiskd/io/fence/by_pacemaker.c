@@ -188,16 +188,27 @@ static uint64_t device_timeout_ms(struct fence_session *s)
 	return MAX(s->task.base_timeout_ms, cib ? cib->timeout_ms : 0);
 }
 
+/* Return the time before which no operation times out. A device may be left with the default. */
+static uint64_t shortest_timeout_ms(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+
+	return MIN(s->task.base_timeout_ms,
+		   cib && cib->timeout_ms ? cib->shortest_timeout_ms : UINT32_MAX);
+}
+
 /* Return how long an operation may take if it tries every device. One more timeout covers the
- * devices' delays and the wait for corosync's membership. */
+ * devices' delays, the wait for corosync's membership, or a query that occupies a device. */
 static uint64_t operation_limit_ms(struct fence_session *s)
 {
 	const struct cib *cib = fence_session_cib(s);
-	uint64_t timeouts = 1;
+	uint64_t timeouts = 0, wait_ms = device_timeout_ms(s);
 
-	for (uint32_t i = 0; cib && i < cib->device_count; i++)
+	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
 		timeouts += cib_device_targets(&cib->device[i], fence_session_cib_node(s));
-	return timeouts * device_timeout_ms(s);
+		wait_ms = MAX(wait_ms, cib->device[i].status_timeout_ms);
+	}
+	return wait_ms + timeouts * device_timeout_ms(s);
 }
 
 enum fence_outcome fence_pacemaker_progress(struct fence_session *s)
@@ -205,8 +216,9 @@ enum fence_outcome fence_pacemaker_progress(struct fence_session *s)
 	bool pending;
 	const int code = history_read(s, s->task.base_timeout_ms, &pending);
 
-	fence_log(s, FENCE_MSG_RESULT, "%d %u", code == 0 && !pending,
-		  (unsigned)MIN(operation_limit_ms(s), UINT32_MAX));
+	fence_log(s, FENCE_MSG_RESULT, "%d %u %u", code == 0 && !pending,
+		  (unsigned)MIN(operation_limit_ms(s), UINT32_MAX),
+		  (unsigned)shortest_timeout_ms(s));
 	return FENCE_SUCCEEDED;
 }
 

@@ -64,8 +64,9 @@
 /** Probe the rival's fence device for the race of a pair without the disk. */
 #define FENCE_TASK_PROBE_RACE "probe-race"
 
-/** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has two decimal
- * numbers: 1 if no operation is pending or else 0, and the time in ms that an operation may take. */
+/** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has three decimal
+ * numbers: 1 if no operation is pending or else 0, the time in ms that an operation may take, and
+ * the time in ms before which none times out. */
 #define FENCE_TASK_PROBE_HISTORY "probe-history"
 
 /** How a task ended. The values start at 10, so that no exit status of a shell or of a program that

@@ -136,6 +136,22 @@ static uint32_t longest_ms(const struct clusterconf_element *e, const char *name
 	return longest;
 }
 
+static void timeouts_read(const struct clusterconf_element *top, struct cib *cib)
+{
+	for_each_below (pair, top, "nvpair") {
+		const char *value = clusterconf_get(pair, "value");
+		const uint32_t ms = value ? cib_duration_ms(value) : 0;
+
+		if (!ms ||
+		    !is_one_of(
+			    pair, "name",
+			    "stonith-timeout fencing-timeout pcmk_reboot_timeout pcmk_off_timeout"))
+			continue;
+		cib->shortest_timeout_ms = cib->timeout_ms ? MIN(cib->shortest_timeout_ms, ms) : ms;
+		cib->timeout_ms = MAX(cib->timeout_ms, ms);
+	}
+}
+
 /* Return true if the text is a non-empty name of valid length, without spaces or line breaks. */
 static bool is_word(const char *text)
 {
@@ -218,8 +234,7 @@ static void properties_read(const struct clusterconf_element *top, struct cib *c
 	cib->delayed_by_priority = longest_ms(options, CIB_PRIORITY_DELAY) > 0;
 	cib->compares_priorities =
 		cib->delayed_by_priority || longest_ms(options, CIB_SAVED CIB_PRIORITY_DELAY) > 0;
-	cib->timeout_ms = longest_ms(
-		top, "stonith-timeout fencing-timeout pcmk_reboot_timeout pcmk_off_timeout");
+	timeouts_read(top, cib);
 }
 
 /* Return the node ID if the node can have a slot on the quorum disk, and 0 otherwise. The CIB also

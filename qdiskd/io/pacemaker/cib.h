@@ -100,7 +100,8 @@ struct cib {
 	bool has_health_agent; /* a clone runs ocf:qdisk:health, and is not disabled */
 	bool has_health_rule; /* a location constraint tests for a missing and a red qdisk-health */
 	uint32_t timeout_ms;  /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */
-	uint32_t digest;      /* changes when a device, its location or a level is changed */
+	uint32_t shortest_timeout_ms; /* likewise, the shortest */
+	uint32_t digest; /* changes when a device, its location or a level is changed */
 	uint32_t node_count, device_count, level_count;
 	struct cib_node node[QD_NODE_MAX];
 	struct cib_device device[CIB_DEVICES_MAX];

@@ -69,7 +69,7 @@ static void on_result(stonith_t *fencer, stonith_event_t *event)
 	if (!node || !event->action || strcmp(event->action, "on") == 0)
 		return;
 	if (event->result != 0)
-		report(LISTENER_FAILED, node, /* began_ms */ 0, l->drained_ms);
+		report(LISTENER_FAILED, node, l->idle_ms[qd_lowest(node) - 1], l->drained_ms);
 	else if (event->executioner && strcmp(event->executioner, "a human") == 0)
 		report(LISTENER_CONFIRMED, node, l->drained_ms, l->drained_ms);
 	else

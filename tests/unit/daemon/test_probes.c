@@ -194,23 +194,48 @@ TEST(master_reads_the_fencing_history_while_another_partition_exists, pacemaker_
 
 TEST(pacemaker_counts_as_idle_from_the_start_of_the_read, pacemaker_must_fence)
 {
-	history_shows("0 40000");
+	history_shows("0 40000 20000");
 	is(d.engine.probe.progress.idle_ms, 0);
 	is(d.engine.probe.progress.limit_ms, 40000);
 	assert_false(d.engine.probe.progress.has_failed);
 	d.fence_news.failed[1].heard_ms = clock_ms;
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	is(d.engine.probe.progress.idle_ms, 2000);
 	assert_true(d.engine.probe.progress.has_failed);
 }
 
+static void operation_fails_after(uint64_t ms)
+{
+	d.fence_news.failed[1] =
+		(struct news_item){ .began_after_ms = clock_ms, .heard_ms = clock_ms + ms };
+	clock_ms += ms;
+	history_shows("0 40000 20000");
+	history_shows("1 40000 20000");
+}
+
+TEST(agent_may_outlast_an_operation_that_has_timed_out, pacemaker_must_fence)
+{
+	operation_fails_after(19000);
+	is(d.engine.probe.progress.idle_ms, clock_ms - 1000);
+	operation_fails_after(20000);
+	for (unsigned s = 1; s < 40; s++) {
+		is(d.engine.probe.progress.idle_ms, 0);
+		history_shows("1 40000 20000");
+	}
+	is(d.engine.probe.progress.idle_ms, clock_ms - 1000);
+}
+
+CASE(operation_is_pending_until_its_result_is_known, pacemaker_must_fence,
+     d.fence_news.pending = qd_bit(2), history_shows("1 40000 20000"),
+     is(d.engine.probe.progress.idle_ms, 0))
+
 TEST(operation_against_a_node_that_has_fallen_silent_is_awaited_too, pacemaker_must_fence)
 {
 	d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3);
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	is(d.probes.history.node, 3);
 	is(d.engine.probe.progress.idle_ms, 0);
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	is(d.engine.probe.progress.idle_ms, 1000);
 }
 
@@ -218,20 +243,20 @@ TEST(only_a_success_since_the_network_failure_shows_that_fencing_works, pacemake
 {
 	d.fence_news.fenced[2].heard_ms = clock_ms - 1;
 	d.fence_news.confirmed[2].heard_ms = clock_ms + 1;
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	assert_false(d.engine.probe.progress.has_fenced);
 	d.fence_news.fenced[2].heard_ms = clock_ms;
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	assert_true(d.engine.probe.progress.has_fenced);
 }
 
 TEST(success_since_the_partition_overrides_an_outdated_survey, pacemaker_must_fence)
 {
 	d.fence_news.fenced[1].heard_ms = clock_ms - 1;
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	is(d.engine.probe.progress.unfenced, qd_bit(2));
 	d.fence_news.fenced[1].heard_ms = clock_ms;
-	history_shows("1 40000");
+	history_shows("1 40000 20000");
 	is(d.engine.probe.progress.unfenced, 0);
 }
 
