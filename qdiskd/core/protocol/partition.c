@@ -352,6 +352,14 @@ static qd_mask partitions_with(const struct qd_state *s, uint32_t flag)
 	return found;
 }
 
+/* Return true if the partition can neither fence nor serve, because it has no network at all. Several
+ * nodes that have formed a membership do have one, whatever their probes have found before. */
+static bool is_unplugged(const struct qd_state *s, qd_mask members)
+{
+	return qd_count(members) == 1 && !has_carrier(s, members) &&
+	       !nodes_with(s, members, QD_EXT_CAN_FENCE);
+}
+
 qd_mask partition_rivals(const struct qd_state *s)
 {
 	return partitions_with(s, QD_EXT_ACTIVE | QD_EXT_FENCING_FAILS);
@@ -369,6 +377,11 @@ uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool 
 	/* A partition that has used its turn passes only to one that has not, so the handovers end. */
 	if (nodes_with(s, own, QD_EXT_FENCING_FAILS))
 		candidates &= waiting;
+
+	for_each_node (other, is_unplugged(s, own) ? 0 : candidates) {
+		if (is_unplugged(s, partition_of(s, other)))
+			candidates &= ~qd_bit(other);
+	}
 
 	/* A majority would keep quorum without a quorum disk. It gives way only for the sake of
 	 * services that it cannot recover. */

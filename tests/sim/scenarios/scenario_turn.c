@@ -479,3 +479,59 @@ SCENARIO(wait_for_the_network_probes_once_per_period_and_is_no_turn)
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_OVER, 0, 0, 0) == 0,
 	       "a turn has run out during the wait");
 }
+
+/* ---- A node without any network ---- */
+
+/* The last node runs the services and loses its cable. The others cannot fence for a minute. */
+static void cable_is_pulled_while_the_devices_are_away(struct sim_world *w, uint32_t run)
+{
+	const uint32_t nodes = 2 + run % 3;
+
+	switched_cluster_start(w, nodes, /* freezes */ run / 3);
+	for (uint32_t i = 0; i < nodes; i++)
+		w->node[i].pacemaker.device_works = false;
+	for (uint32_t i = 0; i < nodes - 1; i++)
+		w->node[i].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	sim_by_id(w, nodes)->pacemaker.serves = true;
+	network_fails(w, &"aaab"[4 - nodes]);
+	sim_stage_wait(w, 60000);
+	EXPECT(handovers(w) == 0, "the turn has passed to a node without a network");
+}
+
+SCENARIO(node_without_any_network_gets_no_turn)
+{
+	for (uint32_t run = 0; run < 6; run++) {
+		cable_is_pulled_while_the_devices_are_away(w, run);
+		w->node[0].pacemaker.device_works = true;
+		AWAIT(!sim_by_id(w, w->setup.nodes)->on, HANDOVER_MS);
+	}
+}
+
+SCENARIO(node_gets_its_turn_once_it_has_carrier_again)
+{
+	cable_is_pulled_while_the_devices_are_away(w, 3);
+	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	w->node[1].pacemaker.device_works = true;
+	AWAIT(!w->node[0].on, QD_PROBE_PERIOD_MS + 2 * HANDOVER_MS);
+}
+
+SCENARIO(node_without_carrier_gets_a_turn_if_it_reaches_a_device_or_the_master_has_none)
+{
+	for (uint32_t reaches = 0; reaches < 2; reaches++) {
+		switched_cluster_start(w, 2, /* freezes */ false);
+		w->setup.devices_in_group_0 = !reaches;
+		w->node[0].pacemaker.device_works = false;
+		w->node[0].pacemaker.network = reaches ? QD_EXT_GATEWAY_ANSWERS : QD_EXT_NO_CARRIER;
+		network_fails(w, "ab");
+		AWAIT(!w->node[0].on, QD_TURN_MS + 2 * HANDOVER_MS);
+	}
+}
+
+SCENARIO(partition_of_two_gets_a_turn_whatever_its_probes_have_found)
+{
+	switched_cluster_start(w, 4, /* freezes */ true);
+	w->node[0].pacemaker.device_works = w->node[1].pacemaker.device_works = false;
+	w->node[0].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
+	network_fails(w, "aabb");
+	AWAIT(!w->node[0].on, QD_TURN_MS + 2 * HANDOVER_MS);
+}
