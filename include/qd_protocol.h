@@ -104,6 +104,7 @@ struct qd_probe {
 	struct qd_fence_progress progress; /* kept up to date, and valid whatever `id` is */
 	/* The latest qd_state.outage.probe_id for which the rival's fence device has answered. */
 	uint32_t device_answered_id;
+	uint32_t device_took_ms; /* from the start of that probe to the answer */
 };
 
 /** Whether the Pacemaker on this node wants failed nodes to be fenced. */

@@ -112,7 +112,9 @@ static void on_race_message(void *arg, enum fence_msg kind, const char *text)
 				daemon_node_name(d, d->engine.state.outage.race.rival));
 		return;
 	}
+	d->probes.race_pause_ms = 0; /* only failed logins can lock an account */
 	d->probes.found.device_answered_id = d->probes.race_probe_id;
+	d->probes.found.device_took_ms = (uint32_t)(daemon_now_ms() - d->probes.race_probe_ms);
 	results_add(d, d->engine.state.outage.race.rival ? 0 : QD_EXT_CAN_FENCE);
 }
 
@@ -376,6 +378,7 @@ static void race_probe_tick(struct daemon *d)
 	if (p->race.running || p->race_probe_id == s->outage.probe_id)
 		return;
 	p->race_probe_id = s->outage.probe_id;
+	p->race_probe_ms = daemon_now_ms();
 	fence_monitor_stop(d); /* many devices allow only one login */
 	helper_start(d, &p->race,
 		     race_login_take(p) ? FENCE_TASK_PROBE_RACE : FENCE_TASK_PROBE_PING, id);

@@ -43,6 +43,7 @@ struct probes {
 	/* Probes the fence device while a pair waits for the network, or races without the disk. */
 	struct fence_helper race;
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
+	uint64_t race_probe_ms; /* when that was */
 	uint64_t race_login_ms; /* when it last logged in */
 	uint32_t race_pause_ms; /* from then until the next login; 0 before the first of a race */
 	uint64_t begun_ms;	/* when the probes were started */

@@ -3,6 +3,9 @@
  * and requests in outage mode. See qdisk-protocol(7), "Outage mode". */
 #include "internal.h"
 
+/* How long before its round a node plans to get the fence device's last answer. */
+#define ANSWER_MARGIN_MS 2000u
+
 /* Probe the rival's fence device until it answers, and then set the time for fencing.
  *
  * A request to a device that is out of reach would take effect when the network returns, and reset a
@@ -22,10 +25,36 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 		race->fence_ms = in->now_ms + s->params.token_ms / 2;
 		if (waited_ms > s->params.token_ms / 2)
 			race->fence_ms += s->params.token_ms + s->params.consensus_ms;
+		if (in->now_ms <= race->planned_ms)
+			race->fence_ms = race->planned_ms;
+		else if (race->planned_ms)
+			race->missed_rounds++;
+		race->answered_ms = in->now_ms;
 	} else if (in->now_ms >= race->next_probe_ms) {
 		race->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
 		s->outage.probe_id++;
 	}
+}
+
+/* Ask the device again shortly before the round, unless its answer will still be recent then. The
+ * switch may have forwarded for only a moment, and the requests of both nodes would act on its return.
+ *
+ * The probe begins earlier by the time that the last one took. The margin grows with each round that an
+ * answer has missed, so that a device whose speed varies cannot prevent the takeover. */
+static void race_answer_renew(struct qd_state *s, const struct qd_input *in)
+{
+	struct qd_race *race = &s->outage.race;
+	const uint64_t margin_ms = ANSWER_MARGIN_MS * (1 + (uint64_t)race->missed_rounds);
+	/* The decision, the start of the probe and its result each wait for a tick. */
+	const uint64_t lead_ms = margin_ms + 3 * (uint64_t)s->params.timings.interval_ms;
+
+	if (race->fence_ms <= race->answered_ms + lead_ms + margin_ms ||
+	    race->fence_ms > in->now_ms + lead_ms + in->probe.device_took_ms)
+		return;
+	race->planned_ms = race->fence_ms;
+	race->fence_ms = 0;
+	race->first_probe_id = ++s->outage.probe_id;
+	race->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
 }
 
 /* Advance the race against the peer of a pair. After a failed attempt, the race begins again. */
@@ -47,8 +76,9 @@ static void race_step(struct qd_state *s, const struct qd_input *in, struct qd_a
 	/* A daemon that was stalled during its round must wait for the next one. */
 	race->fence_ms =
 		race_chance_ms(s, race->fence_ms > in->now_ms ? race->fence_ms : in->now_ms);
-	if (!scheduled)
+	if (!scheduled && race->fence_ms != race->planned_ms)
 		logmsg_add(out, QD_LOGMSG_OUTAGE_RACE, id, race->fence_ms - in->now_ms, 0);
+	race_answer_renew(s, in);
 	fence_if_allowed(s, id, in->now_ms, out);
 }
 

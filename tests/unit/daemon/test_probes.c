@@ -295,8 +295,16 @@ TEST(race_learns_only_of_a_device_that_answers, race_begins)
 {
 	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
 	is(d.engine.probe.device_answered_id, 0);
+	clock_ms += 1000;
 	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
 	is(d.engine.probe.device_answered_id, 7);
+	is(d.engine.probe.device_took_ms, 1000);
+
+	/* The device may ignore pings, so the next probe must log in again. */
+	d.probes.race.running = false;
+	d.engine.state.outage.probe_id++;
+	probes_tick(&d);
+	is(race_logins, 2);
 }
 
 /* Many devices allow only one login. */

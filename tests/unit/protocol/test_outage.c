@@ -338,7 +338,7 @@ CASE(winner_keeps_the_vote_when_the_disk_returns, has_won, reset_record(), cycle
 /* ---- The race of a pair ---- */
 
 CASE(lower_id_leaves_one_round_to_a_peer_with_the_disk, is_fencing, is(m.fenced, 2),
-     is(m.logged[QD_LOGMSG_OUTAGE_RACE], 1), is(probes(), 1))
+     is(m.logged[QD_LOGMSG_OUTAGE_RACE], 1), is(probes(), 2))
 CASE(higher_id_fences_one_round_later, NULL, outage_as(2, 2), is_alone(), fences_in_round(2))
 
 static void loses_the_disk_alone(uint32_t self_id)
@@ -388,6 +388,38 @@ CASE(late_answer_gives_corosync_the_time_to_merge, race, ticks_without_disk(TOKE
 CASE(silent_device_gets_no_request, race,
      is(time_until_fencing_ms(/* answers */ false), UINT64_MAX))
 
+TEST(switch_that_forwards_for_a_moment_causes_no_request, race)
+{
+	for (unsigned i = 0; i < 2; i++) {
+		ticks_without_disk(1);
+		m.in.probe.device_answered_id = probes();
+		is(time_until_fencing_ms(/* answers */ false), UINT64_MAX);
+	}
+}
+
+/* The device needs these two times in turn. The node must fence before the given round. */
+static void slow_device_is_used(uint32_t first_ms, uint32_t second_ms, uint64_t round)
+{
+	unsigned answers = 0;
+
+	for (m.fences = 0; !m.fences; ticks_without_disk(1)) {
+		const uint32_t id = probes(), ms = answers % 2 ? second_ms : first_ms;
+
+		assert_true(m.tick_ms < alone_ms + round * ROUND);
+		if (m.s.outage.race.fence_ms || !id)
+			continue;
+		ticks_without_disk(ms / INTERVAL);
+		m.in.probe.device_answered_id = id;
+		m.in.probe.device_took_ms = ms;
+		answers++;
+	}
+}
+
+CASE(slow_device_is_asked_early_enough_for_the_round, race, slow_device_is_used(8000, 8000, 6),
+     is(m.s.outage.race.missed_rounds, 0))
+CASE(device_whose_speed_varies_does_not_prevent_the_takeover, race,
+     slow_device_is_used(3000, 12000, 30))
+
 /* The device has answered, and the peer returns just before it would be fenced. */
 static void race_is_called_off(void)
 {
@@ -403,7 +435,7 @@ CASE(race_ends_when_the_peer_returns, race_is_called_off, is(m.fences, 0), never
 CASE(answer_from_an_earlier_race_does_not_count, race_is_called_off, ticks_without_disk(1),
      is_alone(), ticks_without_disk(LONG), is(m.fences, 0))
 CASE(race_begins_again_after_a_failed_attempt, is_fencing,
-     fencing_ends(2, m.fenced_incarnation, QD_FENCE_FAILED), fences_in_round(3), is(probes(), 2))
+     fencing_ends(2, m.fenced_incarnation, QD_FENCE_FAILED), fences_in_round(3), is(probes(), 4))
 CASE(race_needs_a_fencer, race, m.in.fencing.fencer = QD_FENCER_STOPPED, never_fences(),
      is(m.vote.vote.cast, false))
 CASE(race_needs_a_fencer_that_works_without_quorum, race,
