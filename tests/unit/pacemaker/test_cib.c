@@ -327,15 +327,17 @@ static uint32_t timeout_ms(const char *options, const char *resources)
 	return cib.timeout_ms;
 }
 
-TEST(longest_fencing_timeout_is_recorded)
+TEST(longest_and_shortest_fencing_timeouts_are_recorded)
 {
 	is(timeout_ms("", BMC("")), 0);
 	is(timeout_ms(NVPAIR("stonith-timeout", "300"), BMC("")), 300000);
 	is(timeout_ms(NVPAIR("fencing-timeout", "5min"), BMC(NVPAIR("pcmk_off_timeout", "90s"))),
 	   300000);
+	is(cib.shortest_timeout_ms, 90000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "60s"),
 		      BMC(NVPAIR("pcmk_reboot_timeout", "900000ms"))),
 	   900000);
+	is(cib.shortest_timeout_ms, 60000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "PT5M"), ""), 300000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "2 min"), ""), 120000);
 	is(timeout_ms(NVPAIR("stonith-timeout", "PT1M30S"), ""), 90000);

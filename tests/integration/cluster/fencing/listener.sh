@@ -49,6 +49,7 @@ refused_fencing_is_reported_as_a_failure() {
 	switch_faults_clear
 	switch_called 'pdu off'
 	results_become c2 f2
+	grep -q '^R f 2 [1-9]' "$RIG_ST/n1/listener.out" # with the time at which it began
 }
 
 fencing_is_reported_as_a_success() {
