@@ -40,7 +40,7 @@ LARGER_CASES="split:3:1:4:late split:3:4:4:late split:3:3:4:fast split:4:1:5:fas
 	split_with_broken_bmc:3:1:4:late split_with_broken_bmc:4:1:5:fast
 	room_power:1:1:4:late room_power:1:1:5:fast room_power_and_bmcs:1:3:4:fast room_power_and_bmcs:1:3:5:fast
 	partial_switch,1:1:1:4:fast partial_switch,2:1:1:5:fast
-	power_until_one_is_left:1:4:4:fast power_until_one_is_left:1:1:5:fast"
+	power_until_one_is_left:1:1:4:fast power_until_one_is_left:1:5:5:fast"
 
 # is_even_split CASE: succeed if half of the nodes are lost at once, which no plain majority survives.
 is_even_split() { [[ $1 == split*:4:???? || $1 == room_power*:4:???? ]]; }
@@ -337,15 +337,19 @@ fault_partial_switch() {
 	for n in $(all_nodes); do [[ " $faulty " == *" $n "* ]] || cable_up "$n"; done
 }
 
-# loss_is_over NODE: wait until the fencing has switched the node on, and the last node is at rest.
-loss_is_over() { await 180 node_on "$1" && await 180 cluster_at_rest "$(others "$1" | awk '{ print $NF }')"; }
+# loss_is_over NODE SURVIVORS: wait until the node has been fenced, and the survivors have dropped it.
+loss_is_over() {
+	await 180 node_on "$1"
+	await 180 nodes_quorate "$(comma "$2")"
+	await 180 cluster_at_rest "${2##* }"
+}
 
 # All nodes but the last lose power, one after the other. A plain majority stops fencing halfway.
 fault_power_until_one_is_left() {
 	local n
 	for n in $(seq "$1" $((RIG_N - 1))); do
 		truth_inject unknown "$n" fault_power "$n"
-		if has_disk || [ $((2 * n)) -lt "$RIG_N" ]; then loss_is_over "$n"; fi
+		if has_disk || [ $((2 * n)) -lt "$RIG_N" ]; then loss_is_over "$n" "$(seq -s ' ' $((n + 1)) "$RIG_N")"; fi
 		nap 5
 	done
 }
@@ -353,7 +357,7 @@ fault_power_until_one_is_left() {
 # The node loses power and stays away. Then the others lose the disk.
 fault_lost_disk_after_power() {
 	fault_power "$1"
-	loss_is_over "$1"
+	loss_is_over "$1" "$(others "$1")"
 	nap 5
 	disk_dies "$(others "$1")"
 	disk_was_hit "$(another_node "$1")"

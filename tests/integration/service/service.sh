@@ -126,6 +126,9 @@ shortcomings() {
 	# A service may run twice only if the administrator has switched fencing off.
 	[ "${2%%:*}" = pause_without_fencing ] || without[1]=0
 
+	# The last node must serve, although it has no quorum without a quorum disk.
+	[[ $2 != power_until_one_is_left:* ]] || without[0]=0
+
 	# A pair must survive a restart of the switch, whatever happens to the pair without a quorum disk.
 	[[ $2 != switch:*:2:???? ]] || without[0]=0 without[2]=0 without[3]=0
 	for i in "${!COUNTS[@]}"; do
