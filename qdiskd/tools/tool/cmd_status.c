@@ -253,6 +253,7 @@ static void show_losses(const struct screen *s, json_object *all)
 
 	for (size_t i = 0; i < reply_count(all); i++) {
 		json_object *loss = json_object_array_get_idx(all, i);
+		const char *what = reply_string(loss, "what");
 
 		if (!reply_get(loss, "then"))
 			continue;
@@ -263,14 +264,14 @@ static void show_losses(const struct screen *s, json_object *all)
 			screen_color(s, SCREEN_PLAIN);
 		}
 		any = true;
-		if (column > 2)
-			(void)fprintf(s->out, "%*s",
-				      (int)screen_cell(s, reply_string(loss, "what"), column - 1) +
-					      1,
-				      "");
-		else
-			(void)screen_cell(s, reply_string(loss, "what"), s->width),
-				(void)fputs("\n  ", s->out);
+
+		/* A name that does not fit into its column gets a line of its own. */
+		if (screen_columns(what) < column) {
+			(void)fprintf(s->out, "%*s", (int)screen_cell(s, what, column), "");
+		} else {
+			screen_wrap(s, 0, 0, what);
+			(void)fprintf(s->out, "%*s", (int)column, "");
+		}
 		screen_color(s, reply_bool(loss, "survives") ? SCREEN_PLAIN : SCREEN_BAD);
 		screen_wrap(s, column, column, reply_string(loss, "then"));
 		screen_color(s, SCREEN_PLAIN);

@@ -557,3 +557,11 @@ TEST(line_is_not_wrapped_between_a_number_and_its_unit, setup)
 		lacks(shown, "150\n");
 	}
 }
+
+TEST(prediction_shows_the_whole_name_of_a_node, setup)
+{
+	two_nodes();
+	(void)snprintf(snapshot.node[0].name, sizeof(snapshot.node[0].name),
+		       "database-1.example.com");
+	assert_shows("\ndatabase-1.example.com (master)\n                  n2 keeps quorum");
+}

@@ -29,6 +29,15 @@ add_refuses_file_that_corosync_would_not_start_with() {
 	nothing_was_changed
 }
 
+add_asks_for_the_ids_that_the_node_list_lacks() {
+	pair_starts
+	sed -i /nodeid:/d "$RIG_ST"/n[12]/corosync.conf
+	files_remember
+	fails add-disk /dev/qlun --yes
+	output_has 'give each node a nodeid'
+	nothing_was_changed
+}
+
 add_prints_the_steps_for_an_unmanaged_cluster() {
 	pair_starts
 	manager_is none
@@ -593,6 +602,7 @@ pair_rig_start
 scenario add_translates_wait_for_all_0_only_with_two_node_and_startup_fencing
 scenario add_refuses_option_that_needs_a_restart
 scenario add_refuses_file_that_corosync_would_not_start_with
+scenario add_asks_for_the_ids_that_the_node_list_lacks
 scenario add_prints_the_steps_for_an_unmanaged_cluster
 scenario add_rolls_back_when_a_command_fails
 scenario add_rolls_back_when_interrupted
