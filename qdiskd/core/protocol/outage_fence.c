@@ -27,8 +27,8 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 			race->fence_ms += s->params.token_ms + s->params.consensus_ms;
 		if (in->now_ms <= race->planned_ms)
 			race->fence_ms = race->planned_ms;
-		else if (race->planned_ms)
-			race->missed_rounds++;
+		if (!race->answered_ms || in->probe.device_took_ms < race->fastest_ms)
+			race->fastest_ms = in->probe.device_took_ms;
 		race->answered_ms = in->now_ms;
 	} else if (in->now_ms >= race->next_probe_ms) {
 		race->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
@@ -39,17 +39,19 @@ static void race_schedule(struct qd_state *s, uint32_t id, const struct qd_input
 /* Ask the device again shortly before the round, unless its answer will still be recent then. The
  * switch may have forwarded for only a moment, and the requests of both nodes would act on its return.
  *
- * The probe begins earlier by the time that the last one took. The margin grows with each round that an
- * answer has missed, so that a device whose speed varies cannot prevent the takeover. */
+ * The probe begins earlier by the time that the last one took. The answer of a slow device cannot be
+ * timed so well, and stays recent for longer. A single late answer does not show that the device is
+ * slow, because the probe may have waited for the network. */
 static void race_answer_renew(struct qd_state *s, const struct qd_input *in)
 {
 	struct qd_race *race = &s->outage.race;
-	const uint64_t margin_ms = ANSWER_MARGIN_MS * (1 + (uint64_t)race->missed_rounds);
 	/* The decision, the start of the probe and its result each wait for a tick. */
-	const uint64_t lead_ms = margin_ms + 3 * (uint64_t)s->params.timings.interval_ms;
+	const uint64_t lead_ms = ANSWER_MARGIN_MS + 3 * (uint64_t)s->params.timings.interval_ms;
+	const uint64_t recent_ms =
+		lead_ms + ANSWER_MARGIN_MS + (race->planned_ms ? race->fastest_ms : 0);
 
-	if (race->fence_ms <= race->answered_ms + lead_ms + margin_ms ||
-	    race->fence_ms > in->now_ms + lead_ms + in->probe.device_took_ms)
+	if (race->fence_ms <= race->answered_ms + recent_ms ||
+	    race->fence_ms > in->now_ms + lead_ms + in->probe.device_took_ms + race->fastest_ms / 2)
 		return;
 	race->planned_ms = race->fence_ms;
 	race->fence_ms = 0;

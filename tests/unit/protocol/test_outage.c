@@ -390,8 +390,10 @@ CASE(silent_device_gets_no_request, race,
 
 TEST(switch_that_forwards_for_a_moment_causes_no_request, race)
 {
-	for (unsigned i = 0; i < 2; i++) {
+	for (unsigned i = 0; i < 12; i++) {
 		ticks_without_disk(1);
+		m.in.probe.device_took_ms =
+			i % 2 ? 0 : 20000; /* a ping, or a login that has waited */
 		m.in.probe.device_answered_id = probes();
 		is(time_until_fencing_ms(/* answers */ false), UINT64_MAX);
 	}
@@ -415,10 +417,10 @@ static void slow_device_is_used(uint32_t first_ms, uint32_t second_ms, uint64_t 
 	}
 }
 
-CASE(slow_device_is_asked_early_enough_for_the_round, race, slow_device_is_used(8000, 8000, 6),
-     is(m.s.outage.race.missed_rounds, 0))
+CASE(slow_device_is_asked_early_enough_for_the_round, race, slow_device_is_used(8000, 8000, 4),
+     is(m.logged[QD_LOGMSG_OUTAGE_RACE], 1))
 CASE(device_whose_speed_varies_does_not_prevent_the_takeover, race,
-     slow_device_is_used(3000, 12000, 30))
+     slow_device_is_used(20000, 30000, 12))
 
 /* The device has answered, and the peer returns just before it would be fenced. */
 static void race_is_called_off(void)
