@@ -88,7 +88,11 @@ static void on_network_message(void *arg, enum fence_msg kind, const char *text)
 	if ((flags & p->found.results & QD_EXT_NO_CARRIER) ||
 	    (p->repeats && p->network_results == (p->found.results & NETWORK_RESULTS)))
 		return; /* nothing has changed */
-	if ((flags & QD_EXT_NO_CARRIER) && (p->found.results & QD_EXT_CAN_FENCE)) {
+
+	/* The device's earlier answer must not prevent the wait for the network. Without "freeze" there
+	 * is no wait, and the node needs that answer to get a turn when its link is back. */
+	if ((flags & QD_EXT_NO_CARRIER) && (p->found.results & QD_EXT_CAN_FENCE) &&
+	    p->found.progress.freezes) {
 		p->found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
 		p->device_outdated = true;
 	}

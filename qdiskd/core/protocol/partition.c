@@ -134,14 +134,14 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 
 /* Decide when the probe of the network is repeated.
  *
- * A switch may drop a link seconds after the traffic has stalled, so a node of a pair watches its
- * carrier until the separation. The results then stay for one period, because the peer may form its
- * membership later, and must find them too. From then on, they follow the return of the network. */
+ * A switch may drop a link seconds after the traffic has stalled, so a node that could wait for the
+ * network watches its carrier until the separation. The results then stay for one period, because the
+ * peer may form its membership later, and must find them too. From then on, they follow the network. */
 static void network_probe_repeat(struct qd_state *s, const struct qd_input *in)
 {
 	struct qd_partition *p = &s->partition;
-	const bool watches =
-		p->nodes && qd_count(s->params.nodes) == 2 && !(p->results & QD_EXT_NO_CARRIER);
+	const bool watches = p->nodes && qd_count(s->params.nodes) == 2 &&
+			     in->probe.progress.freezes && !(p->results & QD_EXT_NO_CARRIER);
 
 	if (p->separated && in->now_ms < p->repeat_ms)
 		return;

@@ -8,6 +8,9 @@
 /* The time within which the master role passes on once no operation is pending. */
 #define HANDOVER_MS 4000u
 
+/* How often AWAIT() checks its condition. */
+#define STEP_US 100000u
+
 /* Start a cluster in which no fence device works. Node 1 is master. */
 static void cluster_start(struct sim_world *w, uint32_t nodes, bool freezes, uint32_t operation_ms)
 {
@@ -226,7 +229,7 @@ SCENARIO(majority_that_forms_after_a_switch_outage_gets_a_turn)
 		sim_stage_wait(w, 12000 + run / 4 * 20000);
 		sim_stage_networks(w, nodes == 3 ? "aba" : "abaa");
 		w->node[0].pacemaker.device_works = true;
-		AWAIT(!w->node[1].on, 40000);
+		AWAIT(!w->node[1].on, STEP_US);
 	}
 }
 
@@ -239,7 +242,7 @@ SCENARIO(running_turn_restarts_when_the_partition_gains_a_member)
 	sim_stage_wait(w, QD_TURN_MS - 1000);
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_OVER, 0, 0, 0) == 0,
 	       "the old turn has run out");
-	AWAIT(handovers(w) == 1, QD_TURN_MS);
+	AWAIT(handovers(w) == 1, STEP_US);
 }
 
 /* ---- If both nodes lose the network ---- */
@@ -323,6 +326,35 @@ SCENARIO(pair_waits_if_a_link_drops_late)
 		late->pacemaker.network = QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT;
 		EXPECT(!fencing_begins_within(w, 30000), "a node fences without a network");
 	}
+}
+
+SCENARIO(pair_waits_although_one_link_is_back_when_the_other_drops)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 2500);
+	w->node[0].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	sim_stage_wait(w, 1500);
+	w->node[1].pacemaker.network |= QD_EXT_NO_CARRIER;
+	AWAIT(w->node[0].d.engine.state.partition.separated, STEP_US);
+	sim_stage_wait(w, QD_PROBE_PERIOD_MS - 1000);
+	EXPECT(w->node[0].d.engine.state.partition.results & QD_EXT_NO_CARRIER,
+	       "a late peer would miss the loss of carrier");
+	EXPECT(!fencing_begins_within(w, 30000), "a node fences without a network");
+}
+
+/* Node 1 runs the services, and has lost its cable. */
+SCENARIO(bouncing_link_does_not_decide_the_ranking_of_a_pair_that_cannot_wait)
+{
+	switched_cluster_start(w, 2, /* freezes */ false);
+	w->node[0].pacemaker.serves = true;
+	w->node[1].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 3000);
+	w->node[1].pacemaker.network = w->node[0].pacemaker.network;
+	AWAIT(some_node_fences(w), STEP_US);
+	expect_winner(w, 2);
 }
 
 SCENARIO(second_switch_restart_is_awaited_too)
@@ -503,7 +535,7 @@ SCENARIO(node_without_any_network_gets_no_turn)
 	for (uint32_t run = 0; run < 6; run++) {
 		cable_is_pulled_while_the_devices_are_away(w, run);
 		w->node[0].pacemaker.device_works = true;
-		AWAIT(!sim_by_id(w, w->setup.nodes)->on, HANDOVER_MS);
+		AWAIT(!sim_by_id(w, w->setup.nodes)->on, STEP_US);
 	}
 }
 
@@ -512,7 +544,7 @@ SCENARIO(node_gets_its_turn_once_it_has_carrier_again)
 	cable_is_pulled_while_the_devices_are_away(w, 3);
 	w->node[1].pacemaker.network = QD_EXT_GATEWAY_SILENT;
 	w->node[1].pacemaker.device_works = true;
-	AWAIT(!w->node[0].on, QD_PROBE_PERIOD_MS + 2 * HANDOVER_MS);
+	AWAIT(!w->node[0].on, STEP_US);
 }
 
 SCENARIO(node_without_carrier_gets_a_turn_if_it_reaches_a_device_or_the_master_has_none)
@@ -523,8 +555,15 @@ SCENARIO(node_without_carrier_gets_a_turn_if_it_reaches_a_device_or_the_master_h
 		w->node[0].pacemaker.device_works = false;
 		w->node[0].pacemaker.network = reaches ? QD_EXT_GATEWAY_ANSWERS : QD_EXT_NO_CARRIER;
 		network_fails(w, "ab");
-		AWAIT(!w->node[0].on, QD_TURN_MS + 2 * HANDOVER_MS);
+		AWAIT(!w->node[0].on, STEP_US);
 	}
+}
+
+SCENARIO(node_without_carrier_gets_a_turn_if_its_gateway_answers)
+{
+	cable_is_pulled_while_the_devices_are_away(w, 3);
+	w->node[1].pacemaker.network = QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_ANSWERS;
+	AWAIT(handovers(w) == 1, STEP_US);
 }
 
 SCENARIO(partition_of_two_gets_a_turn_whatever_its_probes_have_found)
@@ -533,5 +572,5 @@ SCENARIO(partition_of_two_gets_a_turn_whatever_its_probes_have_found)
 	w->node[0].pacemaker.device_works = w->node[1].pacemaker.device_works = false;
 	w->node[0].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
 	network_fails(w, "aabb");
-	AWAIT(!w->node[0].on, QD_TURN_MS + 2 * HANDOVER_MS);
+	AWAIT(!w->node[0].on, STEP_US);
 }

@@ -343,3 +343,17 @@ TEST(periodic_test_leaves_a_peers_key_to_that_peer, reservation_keys)
 	is(fence_pacemaker_test(s), FENCE_UNDEFINED);
 	is(test(), FENCE_FAILED);
 }
+
+TEST(progress_reports_the_limits_that_follow_from_the_configured_timeouts, setup)
+{
+	struct fence_session *s;
+
+	cluster(DEVICE("bmc", "fence_test",
+		       FOR("n2") NVPAIR("pcmk_reboot_timeout", "20s")
+			       NVPAIR("pcmk_status_timeout", "2min")),
+		"bmc", "");
+	s = session_for(2);
+	s->task.base_timeout_ms = 60000;
+	is(fence_pacemaker_progress(s), FENCE_SUCCEEDED);
+	has(notes, "1 180000 20000\n");
+}
