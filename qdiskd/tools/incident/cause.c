@@ -390,6 +390,10 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 		if (lost_earlier && !qd_has(e->left, id))
 			continue;
 
+		/* With a long token, corosync may drop that node only together with the next one. */
+		if (lost_earlier && (e->left & ~incident_lost_earlier(i)))
+			continue;
+
 		/* The end of the heartbeats dates a failure better than the later membership does. */
 		if (qd_has(e->left, id) && !outage && !lost_earlier && silence &&
 		    timeline_event_start_ms(silence) < e->at_ms)

@@ -724,6 +724,10 @@ TEST(late_request_does_not_make_the_disk_unusable, pair)
 CASE(later_loss_of_another_node_is_another_incident, trio, dies(100, 2, 1), dies(127, 1, 3),
      assert_causes(4, "unknown, unknown"))
 
+CASE(fenced_node_that_corosync_drops_with_the_next_is_no_cause, trio, dies(100, 3, 2),
+     put(106, 2, "node-fenced", 3), dies(115, 1, 2), membership(125, 2, 2, true),
+     assert_causes(2, "unknown, unknown"))
+
 CASE(return_of_a_fenced_node_is_no_incident, pair, dies(100, 2, 1), start(900, 2, QD_STARTED_BOOT),
      assert_causes(3, "unknown"))
 
@@ -785,7 +789,7 @@ TEST(exit_of_corosync_stays_with_the_loss_that_it_causes, trio)
 	dies(100, 3, 1);
 	put(130, 1, "corosync-lost", 1);
 	membership(134, 2, 2, true);
-	assert_causes(3, "unknown, corosync+unknown");
+	assert_causes(3, "unknown, corosync");
 }
 
 TEST(clean_restart_is_not_the_cause_of_a_later_fault, pair)
