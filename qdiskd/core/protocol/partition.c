@@ -76,7 +76,7 @@ static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions 
 	p->ring = s->cs.ring;
 	p->probe_id++;
 	p->probe_target = probe_target(p->nodes, s->params.node_id);
-	p->had_turn = p->has_fenced = false;
+	p->had_turn = false;
 	logmsg_add(out, QD_LOGMSG_PROBING, p->probe_target, 0, 0);
 }
 
@@ -490,6 +490,18 @@ static qd_mask separated_update(struct qd_state *s, qd_mask unfenced)
 	return left;
 }
 
+/* Remember a successful fencing until the network failure is over, or another one separates the members
+ * that have `left`. A mere stall among the winners restarts the probes, but is no such failure. */
+static void success_track(struct qd_state *s, const struct qd_input *in, qd_mask left)
+{
+	struct qd_partition *p = &s->partition;
+
+	if (!p->separated || (left & eligible_peers(s)))
+		p->has_fenced = false;
+	else if (in->probe.id == p->probe_id && in->probe.progress.has_fenced)
+		p->has_fenced = true;
+}
+
 void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_partition *p = &s->partition;
@@ -511,6 +523,7 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	p->members = s->cs.members;
 	probes_step(s, in, out);
 	network_probe_repeat(s, in);
+	success_track(s, in, left);
 	if (!qd_has(p->separated | departed_members(s), p->successor) ||
 	    (s->role != QD_STATE_MASTER && s->master_count))
 		p->successor = 0;

@@ -116,13 +116,6 @@ static qd_mask unfenced_nodes(const struct qd_state *s, const struct qd_input *i
 	return nodes & s->partition.separated;
 }
 
-/* Return true if this partition has fenced a node since the network failed. It may have to fence one
- * node at a time, and a handover in between would let the remaining losers reset the winners. */
-static bool has_fenced(const struct qd_state *s, const struct qd_input *in)
-{
-	return s->partition.has_fenced || in->probe.progress.has_fenced;
-}
-
 /* A target loses power, and so is no longer separated, before its operation ends. */
 static bool daemon_is_fencing(const struct qd_state *s)
 {
@@ -196,7 +189,10 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	}
 	turn->failed &= s->partition.separated;
 	unfenced = unfenced_nodes(s, in);
-	if (!unfenced || has_fenced(s, in)) {
+
+	/* A winner may have to fence one node at a time. A handover in between would let the remaining
+	 * losers reset the winners. */
+	if (!unfenced || s->partition.has_fenced) {
 		*turn = (struct qd_turn){ .failed = turn->failed };
 		return;
 	}

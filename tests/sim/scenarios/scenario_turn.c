@@ -217,6 +217,20 @@ SCENARIO(winner_that_has_fenced_one_node_keeps_quorum_if_the_next_device_is_brok
 	two_losers_are_fenced_serially(w, "aabb", /* broken */ qd_bit(4));
 }
 
+SCENARIO(success_outlasts_a_stall_among_the_winners_but_not_their_separation)
+{
+	two_losers_are_fenced_serially(w, "aabb", /* broken */ qd_bit(4));
+	w->node[1].pacemaker.runs = false;
+	w->node[1].pacemaker.ends = 0;
+	sim_stage_networks(w, "acbb");
+	sim_stage_wait(w, 1800);
+	sim_stage_networks(w, "aabb");
+	sim_stage_wait(w, 60000);
+	EXPECT(handovers(w) == 0, "the stall has limited the turn");
+	sim_stage_networks(w, "acbb");
+	AWAIT(!w->node[0].d.engine.state.partition.has_fenced, STEP_US);
+}
+
 /* All nodes lose each other. Those without services merge before, during or after their turns. */
 SCENARIO(majority_that_forms_after_a_switch_outage_gets_a_turn)
 {

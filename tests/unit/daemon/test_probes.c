@@ -260,6 +260,11 @@ TEST(success_since_the_partition_overrides_an_outdated_survey, pacemaker_must_fe
 	is(d.engine.probe.progress.unfenced, 0);
 }
 
+CASE(old_success_does_not_hide_a_node_that_is_unclean_again, pacemaker_must_fence,
+     d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3),
+     d.fence_news.fenced[2].heard_ms = clock_ms + 1, history_shows("1 40000 20000"),
+     is(d.engine.probe.progress.unfenced, qd_bit(2) | qd_bit(3)))
+
 TEST(lost_node_that_pacemaker_shows_as_online_counts_after_a_minute, pacemaker_must_fence)
 {
 	d.pacemaker.survey.cluster.nodes = (struct pacemaker_nodes){ .online = 3 };

@@ -296,3 +296,6 @@ CASE(silent_node_is_not_said_to_run, n2_is_separated, n2->missed = 5, take(), is
 CASE(separated_node_still_runs_after_it_has_stepped_down, n2_is_separated, n2->up = false, take(),
      is(s->unfenced, 0), n2->block.state = QD_STATE_NONE, n2->block.online = 7, take(),
      is(s->unfenced, qd_bit(2)))
+CASE(old_blocks_prove_nothing_without_the_disk, n2_is_separated, state->guard.outage.nodes = 7,
+     state->guard.outage.allowed = state->guard.outage.ready = true,
+     state->liveness.msg.disk_failed = true, take(), is(s->unfenced, 0))

@@ -614,3 +614,13 @@ TEST(successor_bids_in_its_old_membership_only_with_a_majority)
 	is(bids_of_late_successor(3), 1);
 	is(bids_of_late_successor(2), 0);
 }
+
+CASE(turn_has_no_limit_after_storage_fencing_either, master,
+     agent_outlasts_the_turn(/* cuts_power */ false, QD_FENCE_FABRIC), cycles(2 * TURN_CYCLES),
+     is(m.logged[QD_LOGMSG_TURN_OVER], 0))
+CASE(new_turn_remembers_the_failed_requests, master, all_are_separated(),
+     fencing_is_requested_and_ends(QD_FENCE_FAILED), is(m.s.turn.failed, qd_bit(2)),
+     set_membership(5, qd_bit(1) | qd_bit(3)), cycle(), is(m.s.turn.failed, qd_bit(2)))
+CASE(partition_that_loses_a_member_gets_no_new_turn, master, traffic_stalls(),
+     separates(qd_bit(1) | qd_bit(3)), m.s.partition.had_turn = true, set_membership(5, qd_bit(1)),
+     cycle(), assert_true(m.s.partition.had_turn))
