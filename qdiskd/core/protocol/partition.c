@@ -507,7 +507,8 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	struct qd_partition *p = &s->partition;
 	qd_mask left;
 
-	if (!is_running(s) || s->stop.wanted) {
+	/* The wait for the network must outlast a moment in which corosync does not respond. */
+	if (!(is_running(s) || s->network_wait.active) || s->stop.wanted) {
 		*p = (struct qd_partition){ .probe_id = p->probe_id };
 		return;
 	}

@@ -429,6 +429,20 @@ SCENARIO(restart_of_a_daemon_does_not_end_the_wait_for_the_network)
 	}
 }
 
+SCENARIO(stall_of_both_corosyncs_does_not_end_the_wait_for_the_network)
+{
+	pair_waits(w, 1);
+	for (uint32_t i = 0; i < 2; i++)
+		sim_corosync_freeze(w, &w->node[i]);
+	AWAIT(!sim_master(w), STEP_US);
+	sim_stage_wait(w, 1000);
+	for (uint32_t i = 0; i < 2; i++) {
+		EXPECT(w->node[i].d.engine.state.network_wait.active, "the wait has ended");
+		sim_corosync_resume(w, &w->node[i]);
+	}
+	EXPECT(!fencing_begins_within(w, 60000), "a node fences without a network");
+}
+
 /* Fail the network. After `silent_ms`, a probe that has been running all along reaches a device. */
 static void device_answers_before_the_separation(struct sim_world *w, uint32_t silent_ms)
 {

@@ -75,39 +75,45 @@ agents_hang() {
 	local n
 	: > "$RIG_ST/agents"
 	for n in 1 2; do
-		program_wrap $n fence_ipmilan "[ \$# != 0 ] || { input=\$(cat); action=\$(echo \"\$input\" | sed -n 's/^action=//p')
-			case \$action in status | reboot | off) while :; do echo n$n \$action >> $RIG_ST/agents; sleep 1; done ;; esac
-			echo \"\$input\" | \$0.real; exit; }"
+		program_wrap $n fence_ipmilan "[ \$# != 0 ] || { input=\$(cat)
+			case \$input in
+			*=monitor* | *=metadata* | *=list*) echo \"\$input\" | \$0.real; exit ;;
+			*=status*) action=status ;;
+			*) action=fence ;;
+			esac
+			while :; do echo n$n \$action >> $RIG_ST/agents; sleep 1; done; }"
 	done
 }
-fencing_nodes_are() { [ "$(awk '$2 != "status" { print $1 }' "$RIG_ST/agents" | uniq | xargs)" = "$1" ]; }
+both_have_tried() { grep -q 'n1 fence' "$RIG_ST/agents" && grep -q 'n2 fence' "$RIG_ST/agents"; }
+turn_has_passed_once() { [ "$(grep fence "$RIG_ST/agents" | uniq | wc -l)" = 2 ]; }
 
-agent_of_n1_starts_after_that_of_n2_has_ended() {
-	await 400 grep -qE 'n1 (reboot|off)' "$RIG_ST/agents"
-	steadily 30 fencing_nodes_are "n2 n1"
+agents_take_turns() {
+	await 400 both_have_tried
+	steadily 25 turn_has_passed_once
 }
 
+# Both nodes keep their router, because an unfit node would get no turn.
 request_that_queues_behind_a_test_keeps_the_turn() {
 	property_set stonith-timeout 30s
 	pacemaker_is_idle
 	agents_hang
-	node_spawn 2 qdisk-tool test-fence n1 > /dev/null 2>&1
-	await 60 grep -q 'n2 status' "$RIG_ST/agents"
+	node_spawn 1 qdisk-tool test-fence n2 > /dev/null 2>&1
+	await 60 grep -q 'n1 status' "$RIG_ST/agents"
 	bmcs_vanish
-	rig_split 2 1
-	agent_of_n1_starts_after_that_of_n2_has_ended
+	fault_cluster_traffic 1
+	agents_take_turns
 }
 
-# n2 and the gateway return first. n1 has only carrier.
+# The gateway returns, but neither the BMCs nor the traffic between the nodes.
 request_that_queues_behind_a_query_of_the_wait_keeps_the_turn() {
 	agents_hang
 	bmcs_vanish
 	cable_down 1 2
 	await 60 pair_waits
+	fault_cluster_traffic 1
 	nap 5
-	rig_split 2 1
 	cable_up 1 2
-	agent_of_n1_starts_after_that_of_n2_has_ended
+	agents_take_turns
 }
 
 peer_replaces_a_node_with_a_dead_port_although_the_bmcs_are_late() {
@@ -158,6 +164,7 @@ run() {
 	[[ $1 =~ ${ONLY:-.} ]] || return 0
 	cluster_replace "$kind" 2 1
 	[ "$kind" = conf ] || gateway_add
+	property_set load-threshold 10000% # on a busy machine, Pacemaker would miss its turn
 	lun_do maxhang 900 > /dev/null
 	pacemaker_is_idle
 	server=$(server_pid 1) log_lines=$(wc -l < "$RIG_ST/n2/qdiskd.out")
