@@ -272,5 +272,5 @@ REASON(UNCONTESTED, "this partition is a majority of the nodes, or the only othe
 REASON(STARTUP_WAIT, "waiting for a missing node; start it, or see 'qdisk-tool status'")
 /* See qdiskd/core/protocol/turn.c. */
 REASON(NETWORK_WAIT,
-       "both nodes have lost their links; waiting for the network to return before one fences the other")
+       "all nodes have lost their links; waiting for the network to return before one fences another")
 #endif

@@ -40,7 +40,7 @@ struct probes {
 	uint32_t repeat_id;   /* the qd_partition.repeat_id for which `network` was started last */
 	bool repeats;	      /* that was not its first run, so only a change is logged */
 	uint32_t network_results; /* what that run has found so far */
-	/* Probes the fence device while a pair waits for the network, or races without the disk. */
+	/* Probes the fence device in the wait for the network, and in a race without the disk. */
 	struct fence_helper race;
 	uint32_t race_probe_id; /* the qd_state.outage.probe_id for which it was started last */
 	uint64_t race_probe_ms; /* when that was */

@@ -134,7 +134,7 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 
 /* Decide when the probe of the network is repeated.
  *
- * A switch may drop a link seconds after the traffic has stalled, so a node that could wait for the
+ * A switch may drop a link seconds after the traffic has stalled, so a pair that could wait for the
  * network watches its carrier until the separation. The results then stay for one period, because the
  * peer may form its membership later, and must find them too. From then on, they follow the network. */
 static void network_probe_repeat(struct qd_state *s, const struct qd_input *in)
@@ -465,12 +465,14 @@ bool partition_bids_early(const struct qd_state *s)
  * whose daemon restarts or steps down may still be healthy, and must not be fenced on the way. */
 static qd_mask awaited_peers(const struct qd_state *s)
 {
-	const struct qd_peer *m;
+	qd_mask awaited = 0;
 
-	if (!s->network_wait.active || qd_count(peers(s)) != 1)
-		return 0;
-	m = peer_of(s, qd_lowest(peers(s)));
-	return m->timed_out || m->dead || peer_evicted(m) ? 0 : peers(s);
+	for_each_node (id, s->network_wait.active ? peers(s) : 0) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		awaited |= m->timed_out || m->dead || peer_evicted(m) ? 0 : qd_bit(id);
+	}
+	return awaited;
 }
 
 /* Update the set of separated nodes, and return those that have left since the previous cycle. A

@@ -10,7 +10,7 @@
  *   3. The master names a successor and steps down.
  *
  * Once an operation has succeeded, even in step 2, the partition casts the vote and its turn has no
- * limit. No turn begins while neither node of a pair has a network; see network_wait_step(). Like the
+ * limit. No turn begins while no node has a network; see network_wait_step(). Like the
  * ranking, this file only affects who is elected and when. See qdisk-protocol(7), "If fencing fails". */
 #include "internal.h"
 
@@ -26,12 +26,19 @@
 
 /* ---- The wait for the network ---- */
 
+/* Nodes that have merged into a majority have a network too, even if nothing answers their probes. */
 static bool network_answers(const struct qd_state *s)
 {
+	for_each_node (id, s->partition.separated) {
+		const qd_mask members = peer_of(s, id)->block.ext.members;
+
+		if (!qd_has(members, s->params.node_id) && qd_is_majority(members, s->params.nodes))
+			return true;
+	}
 	return partition_nodes_with(s, QD_EXT_CAN_FENCE | QD_EXT_GATEWAY_ANSWERS) != 0;
 }
 
-/* Record from when until when neither node had a network. Silence alone does not begin that time,
+/* Record from when until when no node had a network. Silence alone does not begin that time,
  * because many gateways and fence devices ignore pings. Carrier alone does not end it, because a
  * switch raises its links before it forwards. */
 static void silence_track(struct qd_state *s, uint64_t now_ms)
@@ -54,8 +61,10 @@ static bool network_wait_applies(const struct qd_state *s, const struct qd_input
 	const struct qd_network_wait *wait = &s->network_wait;
 	const uint64_t prompt_ms = PING_MS + 2 * (uint64_t)s->longest_interval_ms;
 
-	/* The wait costs quorum, which must not stop a service or reset the node. */
-	if (qd_count(s->params.nodes) != 2 || !in->probe.progress.freezes)
+	/* The wait costs quorum, which must not stop a service or reset a node of a pair. A larger cluster
+	 * would lose it without a quorum disk too, and in outage mode its single nodes get no vote. */
+	if (qd_count(s->params.nodes) == 2 ? !in->probe.progress.freezes
+					   : qd_outage_mode_possible(s))
 		return false;
 	if (!wait->silent_from_ms)
 		return false;
@@ -65,9 +74,9 @@ static bool network_wait_applies(const struct qd_state *s, const struct qd_input
 	return !network_answers(s) || wait->silent_to_ms - wait->silent_from_ms >= prompt_ms;
 }
 
-/* Withhold the vote while the only switch of a pair restarts. Pacemaker's request would keep retrying,
- * and reset a healthy node when the network returns. Both nodes run this, because either may become
- * master. See qdisk-protocol(7), "If both nodes lose the network". */
+/* Withhold the vote while the only switch restarts. Pacemaker's request would keep retrying,
+ * and reset a healthy node when the network returns. All nodes run this, because any may become
+ * master. See qdisk-protocol(7), "If all nodes lose the network". */
 static void network_wait_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_network_wait *wait = &s->network_wait;
@@ -83,6 +92,8 @@ static void network_wait_step(struct qd_state *s, const struct qd_input *in, str
 	wait->settled = wait->settled || is_cast_here(s);
 	if (!wait->settled && network_wait_applies(s, in))
 		wait->settled = wait->active = true;
+	if (qd_is_majority(s->cs.members, s->params.nodes))
+		wait->active = false;
 	if (!wait->active)
 		return;
 	if (in->now_ms >= wait->silent_to_ms + s->params.token_ms + s->params.consensus_ms) {

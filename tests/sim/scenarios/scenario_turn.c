@@ -259,7 +259,7 @@ SCENARIO(running_turn_restarts_when_the_partition_gains_a_member)
 	AWAIT(handovers(w) == 1, STEP_US);
 }
 
-/* ---- If both nodes lose the network ---- */
+/* ---- If all nodes lose the network ---- */
 
 #define MERGE_MS	6600u /* token + consensus */
 #define NETWORK_WAIT_MS 300000u
@@ -504,10 +504,36 @@ SCENARIO(pair_does_not_wait_if_the_loss_of_quorum_would_stop_services)
 	expect_no_wait(w, "ab");
 }
 
-SCENARIO(three_nodes_do_not_wait_for_the_network)
+static void larger_cluster_waits(struct sim_world *w, uint32_t nodes, bool freezes)
 {
-	switched_cluster_start(w, 3, /* freezes */ true);
-	expect_no_wait(w, "abc");
+	switched_cluster_start(w, nodes, freezes);
+	sim_stage_networks(w, &"edcba"[5 - nodes]);
+	EXPECT(!fencing_begins_within(w, 40000), "a node fences without a network");
+}
+
+SCENARIO(switch_restart_resets_no_node_of_a_larger_cluster)
+{
+	for (uint32_t run = 0; run < 6; run++) {
+		larger_cluster_waits(w, 3 + run % 3, /* freezes */ run / 3);
+		sim_stage_networks(w, &"aaaaa"[5 - w->setup.nodes]);
+		EXPECT(!fencing_begins_within(w, 20000), "a node fences after the merge");
+		EXPECT(sim_stage_settled(w), "the cluster is not complete");
+	}
+}
+
+/* The port of the master or of another node stays dead, and nothing answers a probe. */
+SCENARIO(majority_that_forms_ends_the_wait_for_the_network)
+{
+	static const char *const groups[] = { "baa", "aba", "baaa", "abaa", "bcaaa", "abcaa" };
+
+	for (uint32_t run = 0; run < 12; run++) {
+		larger_cluster_waits(w, (uint32_t)strlen(groups[run % 6]), /* freezes */ run / 6);
+		sim_stage_networks(w, groups[run % 6]);
+		sim_stage_wait(w, MERGE_MS + 2 * HANDOVER_MS);
+		for (uint32_t i = 0; i < w->setup.nodes; i++)
+			EXPECT(w->node[i].on == (groups[run % 6][i] == 'a'),
+			       "the wrong nodes were fenced");
+	}
 }
 
 /* The operation of node 1 outlasts any wait. The model of Pacemaker fails if node 2 begins another. */

@@ -11,7 +11,7 @@ LUN=faulty
 
 # This outlasts a request that a fence agent is still retrying.
 AFTERMATH_S=15
-WAITING="both nodes have lost"
+WAITING="all nodes have lost"
 
 # The service runs on n1, which is master. The cluster of add-disk gets a gateway too.
 pair_is_ready() {
