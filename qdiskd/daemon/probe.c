@@ -76,7 +76,8 @@ static void on_device_message(void *arg, enum fence_msg kind, const char *text)
  * gateway. Its results replace those of its previous run. */
 static void on_network_message(void *arg, enum fence_msg kind, const char *text)
 {
-	struct probes *p = &((struct daemon *)arg)->probes;
+	struct daemon *d = arg;
+	struct probes *p = &d->probes;
 	uint32_t flags;
 
 	if (kind != FENCE_MSG_RESULT) {
@@ -89,10 +90,10 @@ static void on_network_message(void *arg, enum fence_msg kind, const char *text)
 	    (p->repeats && p->network_results == (p->found.results & NETWORK_RESULTS)))
 		return; /* nothing has changed */
 
-	/* The device's earlier answer must not prevent the wait for the network. Without "freeze" there
-	 * is no wait, and the node needs that answer to get a turn when its link is back. */
+	/* The device's earlier answer must not prevent the wait for the network. A node that cannot
+	 * wait may need that answer to get a turn when its link is back. */
 	if ((flags & QD_EXT_NO_CARRIER) && (p->found.results & QD_EXT_CAN_FENCE) &&
-	    p->found.progress.freezes) {
+	    d->engine.state.partition.may_wait) {
 		p->found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
 		p->device_outdated = true;
 	}

@@ -58,7 +58,7 @@ static uint32_t probe_results(const struct sim_world *w, struct sim_node *n)
 	if (n->d.engine.probe.id != s->partition.probe_id)
 		results = QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) | p->network | device;
 	if (p->repeat_id != s->partition.repeat_id) {
-		if ((p->network & ~results & QD_EXT_NO_CARRIER) && !device && p->freezes)
+		if ((p->network & ~results & QD_EXT_NO_CARRIER) && !device && s->partition.may_wait)
 			results &= ~(uint32_t)QD_EXT_CAN_FENCE;
 		results = (results & ~of_network) | p->network;
 	}

@@ -132,16 +132,28 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 		p->results |= QD_EXT_FENCING_FAILS;
 }
 
+/* Return true if the wait for the network in qdiskd/core/protocol/turn.c is available.
+ *
+ * It costs quorum, which must not stop a service or reset a node of a pair. A larger cluster would
+ * lose quorum without a quorum disk too, and in outage mode its single nodes get no vote anyway. */
+static bool may_wait(const struct qd_state *s, const struct qd_input *in)
+{
+	if (qd_count(s->params.nodes) == 2)
+		return in->probe.progress.freezes;
+	if (qd_outage_mode_possible(s))
+		return false;
+	return (s->cs.members | s->partition.separated) == s->params.nodes;
+}
+
 /* Decide when the probe of the network is repeated.
  *
- * A switch may drop a link seconds after the traffic has stalled, so a pair that could wait for the
+ * A switch may drop a link seconds after the traffic has stalled, so a node that could wait for the
  * network watches its carrier until the separation. The results then stay for one period, because the
  * peer may form its membership later, and must find them too. From then on, they follow the network. */
 static void network_probe_repeat(struct qd_state *s, const struct qd_input *in)
 {
 	struct qd_partition *p = &s->partition;
-	const bool watches = p->nodes && qd_count(s->params.nodes) == 2 &&
-			     in->probe.progress.freezes && !(p->results & QD_EXT_NO_CARRIER);
+	const bool watches = p->nodes && p->may_wait && !(p->results & QD_EXT_NO_CARRIER);
 
 	if (p->separated && in->now_ms < p->repeat_ms)
 		return;
@@ -524,6 +536,7 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		s->turn = (struct qd_turn){ .failed = s->turn.failed };
 	}
 	p->members = s->cs.members;
+	p->may_wait = may_wait(s, in);
 	probes_step(s, in, out);
 	network_probe_repeat(s, in);
 	success_track(s, in, left);

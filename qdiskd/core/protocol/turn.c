@@ -56,17 +56,12 @@ static void silence_track(struct qd_state *s, uint64_t now_ms)
 }
 
 /* Return true if this separated node should wait for the network, or for corosync to notice its return. */
-static bool network_wait_applies(const struct qd_state *s, const struct qd_input *in)
+static bool network_wait_applies(const struct qd_state *s)
 {
 	const struct qd_network_wait *wait = &s->network_wait;
 	const uint64_t prompt_ms = PING_MS + 2 * (uint64_t)s->longest_interval_ms;
 
-	/* The wait costs quorum, which must not stop a service or reset a node of a pair. A larger cluster
-	 * would lose it without a quorum disk too, and in outage mode its single nodes get no vote. */
-	if (qd_count(s->params.nodes) == 2 ? !in->probe.progress.freezes
-					   : qd_outage_mode_possible(s))
-		return false;
-	if (!wait->silent_from_ms)
+	if (!s->partition.may_wait || !wait->silent_from_ms)
 		return false;
 
 	/* A prompt answer shows that only a direct cable has failed. After a late one, the switch may
@@ -90,7 +85,7 @@ static void network_wait_step(struct qd_state *s, const struct qd_input *in, str
 
 	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way. */
 	wait->settled = wait->settled || is_cast_here(s);
-	if (!wait->settled && network_wait_applies(s, in))
+	if (!wait->settled && network_wait_applies(s))
 		wait->settled = wait->active = true;
 	if (qd_is_majority(s->cs.members, s->params.nodes))
 		wait->active = false;

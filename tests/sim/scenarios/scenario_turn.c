@@ -326,17 +326,18 @@ SCENARIO(switch_restart_resets_no_node_of_a_pair)
 	}
 }
 
-SCENARIO(pair_waits_if_a_link_drops_late)
+SCENARIO(nodes_wait_if_a_link_drops_late)
 {
 	for (uint32_t run = 0; run < 8; run++) {
 		struct sim_node *late = &w->node[run % 2];
+		const uint32_t nodes = 2 + run % 3;
 
-		switched_cluster_start(w, 2, /* freezes */ true);
-		sim_stage_networks(w, "ab");
+		switched_cluster_start(w, nodes, /* freezes */ nodes == 2 || run > 3);
+		sim_stage_networks(w, &"dcba"[4 - nodes]);
 		late->group = 0;
 		late->pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
 		sim_stage_wait(w, 2000 + run / 2 * 1200);
-		late->group = 3;
+		late->group = 'z';
 		late->pacemaker.network = QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT;
 		EXPECT(!fencing_begins_within(w, 30000), "a node fences without a network");
 	}

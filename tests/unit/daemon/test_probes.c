@@ -429,7 +429,7 @@ TEST(repeated_probe_replaces_its_results_and_logs_only_changes, wait_begins)
 
 TEST(late_loss_of_carrier_voids_the_answers_of_gateway_and_device, setup)
 {
-	d.pacemaker.survey.cluster.freezes = true;
+	d.engine.state.partition.may_wait = true;
 	traffic_stalls();
 	d.probes.found.results = QD_EXT_SERVING | QD_EXT_GATEWAY_ANSWERS | QD_EXT_CAN_FENCE;
 	repeat_finds(QD_EXT_NO_CARRIER);
@@ -439,6 +439,6 @@ TEST(late_loss_of_carrier_voids_the_answers_of_gateway_and_device, setup)
 	is(logins, 2);
 }
 
-CASE(answer_of_the_device_outlasts_a_bouncing_link_without_freeze, setup, traffic_stalls(),
+CASE(answer_of_the_device_outlasts_a_bouncing_link_without_the_wait, setup, traffic_stalls(),
      d.probes.found.results = QD_EXT_CAN_FENCE, repeat_finds(QD_EXT_NO_CARRIER), repeat_finds(0),
      is(d.engine.probe.results, QD_EXT_CAN_FENCE))
