@@ -54,11 +54,14 @@ expected_failure() {
 	esac
 }
 
-# intended_difference CASE: print the counts in which the guide's cluster.conf may be worse by design,
-# a colon, and the reason. Which of them are worse depends on where the service runs.
+# intended_difference KIND CASE: print the counts in which the case may be worse by design, a colon, and
+# the reason. Which of them are worse depends on where the service and Pacemaker's DC run. Most follow
+# from the guide's cluster.conf.
 intended_difference() {
 	local tko="a node that has missed tko heartbeats is fenced"
-	case $1 in
+	[[ $2 != request_without_qdiskd:*:3:???? ]] || echo "restarts downtime: a DC without qdiskd lacks the vote, and stops the services"
+	[ "$1" = conf ] || return 0
+	case $2 in
 	short_pause,5:2:2:*) echo "downtime: $tko" ;;
 	short_cable_with_disk,*) echo "restarts resets downtime: $tko" ;;
 	lost_disk:*) echo "restarts resets: $tko" ;;

@@ -141,11 +141,11 @@ shortcomings() {
 		awk "BEGIN { if (${ours[5]} - ${ours[6]} > ${without[5]} + $EXTRA_DOWNTIME_S) print \"downtime\" }"
 }
 
-# are_intended CASE COUNTS: succeed if intended_difference covers all of these shortcomings.
+# are_intended KIND CASE COUNTS: succeed if intended_difference covers all of these shortcomings.
 are_intended() {
 	local count intended
-	intended=$(intended_difference "$1")
-	for count in $2; do [[ " ${intended%%:*} " == *" $count "* ]] || return 1; done
+	intended=$(intended_difference "$1" "$2")
+	for count in $3; do [[ " ${intended%%:*} " == *" $count "* ]] || return 1; done
 }
 
 # compare KIND CASE [last]: report whether the case is no worse with this kind of cluster. Without
@@ -156,8 +156,8 @@ compare() {
 	has_results "$1" "$2" || { not_ok "$name"; return; }
 	found=$(shortcomings "$1" "$2" | xargs)
 	expected=$(expected_failure "$2")
-	if [ "$1" = conf ] && [ -n "$found" ] && are_intended "$2" "$found"; then
-		expected=$found:$(intended_difference "$2" | cut -d : -f 2)
+	if [ -n "$found" ] && are_intended "$1" "$2" "$found"; then
+		expected=$found:$(intended_difference "$1" "$2" | cut -d : -f 2)
 	fi
 	if [ "$found" = "${expected%%:*}" ]; then
 		if [ -z "$found" ]; then ok "$name"; else skip "$name" "expected failure, $expected"; fi
