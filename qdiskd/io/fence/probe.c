@@ -251,7 +251,7 @@ static int gateway_ping(struct fence_session *s, const struct cluster_addresses 
 enum fence_outcome fence_probe_network(struct fence_session *s)
 {
 	char gateway[NETWORK_GATEWAY_LEN];
-	struct cluster_addresses addresses;
+	struct cluster_addresses addresses = { .cib = NULL };
 	bool has_carrier;
 	int status;
 
