@@ -68,7 +68,7 @@ intended_difference() {
 	power_after_disk_loss:*) echo "lost resets: $tko" ;;
 	request_after_disk_loss:*) echo "resets: $tko" ;;
 	request_with_hung_qdiskd:*:2:????) echo "restarts resets unfenced: $tko" ;;
-	request_with_hung_qdiskd:1:2:3:*) echo "restarts resets unfenced downtime: $tko" ;;
+	request_with_hung_qdiskd:*:3:????) echo "restarts resets unfenced downtime: $tko" ;;
 	power_and_disk:*:2:fast | request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
 	power_and_disk:*:3:fast | lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
