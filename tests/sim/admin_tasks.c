@@ -149,7 +149,7 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	/* The node cannot advertise its smaller quorum to all peers, which breaks the assumption
 	 * votequorum-semantics of qdisk-safety(7). */
 	if (n->count.quorum < w->quorum && !can_advertise(w, n))
-		w->check.excused |= 1u << n->index;
+		n->excused |= EXCEPTION(lowered_quorum, true);
 	sim_notify_cs_config(n);
 }
 

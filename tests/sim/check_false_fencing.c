@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The property no-false-fencing: a node is not fenced, evicted or reset if it has shown that it is
  * alive within the last eviction_timeout. qdisk-safety(7) defines the property and its
- * exemptions. The property no-eviction-of-silent-member has the same exemptions, and is checked here
+ * exceptions. The property no-eviction-of-silent-member has the same exceptions, and is checked here
  * too, as is no-unrequested-reset. */
 #include "sim.h"
 
@@ -15,25 +15,26 @@ static bool any_path_timeout_zero(const struct sim_world *w)
 	return false;
 }
 
-/* Return true if the property does not apply. The exemptions are:
- *   - path_timeout is 0, CMAN's qdiskd is involved, or a node ID is duplicated;
- *   - the nodes use different disks or halves of a split array, or the disk was relabeled;
- *   - fencing was requested, or the victim's slot was forged or is unreadable;
- *   - the victim's corosync is stalled;
- *   - the victim's daemon was stopped while its disk hung, which leaves its watchdog armed.
- */
-static bool exempt(const struct sim_world *w, const struct sim_node *by,
-		   const struct sim_node *victim)
+/* Return the exceptions that follow from the configuration and from the faults. A scenario that
+ * manipulates the victim counts as a foreign writer. */
+static sim_exceptions circumstances(const struct sim_world *w, const struct sim_node *by,
+				    const struct sim_node *victim)
 {
 	const struct sim_node *decider = by ? by : victim;
+	const bool other_disk = decider->disk != victim->disk || w->relabelled ||
+				victim->wrong_disk || w->storage.is_split;
+	const bool unreadable = w->storage.unreadable_since[victim->id] ||
+				(decider->blind | victim->blind) >> victim->id & 1;
 
-	return any_path_timeout_zero(w) || decider->disk != victim->disk || decider->is_cman ||
-	       victim->is_cman || w->setup.spares || w->relabelled ||
-	       victim->id == w->check.exempt ||
-	       qd_has(w->check.fence_requested | w->check.forged, victim->id) ||
-	       victim->wrong_disk || w->storage.is_split || victim->co.frozen ||
-	       (!by && victim->watchdog_abandoned) || w->storage.unreadable_since[victim->id] ||
-	       decider->blind >> victim->id & 1 || victim->blind >> victim->id & 1;
+	return EXCEPTION(requested, qd_has(w->check.fence_requested, victim->id)) |
+	       EXCEPTION(no_path_timeout, any_path_timeout_zero(w)) |
+	       EXCEPTION(abandoned_watchdog, !by && victim->watchdog_abandoned) |
+	       EXCEPTION(cman_peer, decider->is_cman || victim->is_cman) |
+	       EXCEPTION(duplicate_id, w->setup.spares) |
+	       EXCEPTION(foreign_write,
+			 victim->id == w->check.exempt || qd_has(w->check.forged, victim->id)) |
+	       EXCEPTION(other_disk, other_disk) | EXCEPTION(unreadable_slot, unreadable) |
+	       EXCEPTION(stalled_corosync, victim->co.frozen);
 }
 
 /* Return true if, from what `n` has read, a node outside its membership may be master or may be
@@ -137,7 +138,7 @@ static uint64_t last_acknowledged(const struct sim_world *w, const struct sim_no
 	return n->acked_at - n->acked_since >= 2 * longest_interval(w, n) ? n->acked_at : 0;
 }
 
-/* Declaring a node dead is final, so later actions against it are not checked again. */
+/* Declaring a node dead is final, and covers later actions against it. */
 static bool already_declared_dead(const struct sim_world *w, const struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
@@ -208,16 +209,19 @@ void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *
 
 	if (s->self.has_heartbeat && !s->self.heartbeat_lapsed)
 		return;
-	if (!s->peer[victim->id - 1].fence_requested && !wins_without_disk(w, by, victim))
-		sim_fail(w, "no-false-fencing", victim->id,
-			 "is fenced by a node without the disk that may not do so");
+	sim_fail_unless(w,
+			EXCEPTION(requested, s->peer[victim->id - 1].fence_requested) |
+				EXCEPTION(race_won, wins_without_disk(w, by, victim)),
+			"no-false-fencing", victim->id,
+			"is fenced by a node without the disk that may not do so");
 }
 
 /* no-eviction-of-silent-member: with default timings, `by` leaves a silent node to corosync. The
  * property applies if that node has been a member ever since its last heartbeat, at `heartbeat`. It
  * ends after vote_lifetime, when the assumption stalled-node-is-fenced takes precedence. */
 static void check_silent_member(struct sim_world *w, const struct sim_node *by,
-				const struct sim_node *victim, uint64_t heartbeat)
+				const struct sim_node *victim, uint64_t heartbeat,
+				sim_exceptions exceptions)
 {
 	const struct qd_state *s = &by->d.engine.state;
 
@@ -226,20 +230,25 @@ static void check_silent_member(struct sim_world *w, const struct sim_node *by,
 	if (victim->unprotected_at[by->index] >= heartbeat)
 		return;
 	if (w->now - heartbeat < sim_drifted(w, 1000 * qd_vote_lifetime_ms(&by->d.params)))
-		sim_fail(w, "no-eviction-of-silent-member", victim->id,
-			 "is evicted or fenced before corosync has dropped it");
+		sim_fail_unless(w, exceptions, "no-eviction-of-silent-member", victim->id,
+				"is evicted or fenced before corosync has dropped it");
 }
 
-/* Check a decision of `by` to evict or fence the victim. `by` is NULL if the victim self-fences or
- * its watchdog fires. The victim dates a heartbeat from the start of the write. */
+/* Check a decision of `by` to evict or fence this incarnation of the victim. `by` is NULL, and the
+ * incarnation is ignored, if the victim self-fences or its watchdog fires.
+ * The victim dates a heartbeat from the start of the write. */
 void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
-			     const struct sim_node *victim, const char *what)
+			     const struct sim_node *victim, uint64_t incarnation, const char *what)
 {
 	uint64_t eviction_timeout_ms = sim_times_eviction(w, by, victim->id);
 	const struct qd_params *p = by ? &by->d.params : &victim->d.params;
 	uint64_t heartbeat = by ? heartbeat_found(w, by, victim->id) : heartbeat_read(w, victim);
 	uint64_t last_alive = by ? victim->heard_at[by->index] : last_acknowledged(w, victim);
 	uint64_t least = sim_drifted(w, 1000u * eviction_timeout_ms);
+	const bool dead = already_declared_dead(w, victim) ||
+			  (by && sim_declared_dead(w, victim->id, incarnation));
+	sim_exceptions exceptions = circumstances(w, by, victim) | EXCEPTION(declared_dead, dead) |
+				    EXCEPTION(race_won, by && wins_without_disk(w, by, victim));
 
 	/* It must be gone before its peers may declare it dead, and its liveness messages count
 	 * from when they were sent. */
@@ -250,39 +259,37 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	    sim_awake(victim) && w->now - victim->run_state_changed_at > least &&
 	    !(victim->self_fenced && victim->self_fence_reason == QD_SELF_FENCE_QUORATE))
 		sim_fail(w, "quorum-during-outage", victim->id, "is in outage mode, and is reset");
-	if (exempt(w, by, victim) || already_declared_dead(w, victim) ||
-	    (by && wins_without_disk(w, by, victim)))
-		return;
 
 	/* A new master still publishes the eviction of a node that it has fenced as a bidder. */
 	if (in_maintenance(w, by) && !by->d.engine.state.peer[victim->id - 1].fenced)
-		sim_fail(w, "no-false-fencing", victim->id, "is given up in maintenance");
-	if (w->now - heartbeat + 4 * w->interval_us >= 1000 * p->path_timeout_ms)
-		return;
+		sim_fail_unless(w, exceptions, "no-false-fencing", victim->id,
+				"is given up in maintenance");
+	exceptions |= EXCEPTION(path_timeout, w->now - heartbeat + 4 * w->interval_us >=
+						      1000 * p->path_timeout_ms);
 	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
 	if (w->now - last_alive >= least) {
 		if (by)
-			check_silent_member(w, by, victim, heartbeat);
+			check_silent_member(w, by, victim, heartbeat, exceptions);
 		return;
 	}
-	sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago",
-		      (w->now - last_alive) / 1000, 0, 0);
-	sim_fail(w, "no-false-fencing", victim->id, what);
+	if (!exceptions)
+		sim_trace_add(w, victim->id, "gave a sign of life %llu ms ago",
+			      (w->now - last_alive) / 1000, 0, 0);
+	sim_fail_unless(w, exceptions, "no-false-fencing", victim->id, what);
 }
 
 /* A daemon may report a split or copied disk only if the peer really writes to storage that `n`
  * does not read. */
 void sim_check_split_disk(struct sim_world *w, const struct sim_node *n, uint32_t id)
 {
-	if (!exempt(w, n, sim_by_id(w, id)) && !n->wrong_disk && !w->setup.defects)
-		sim_fail(w, "no-false-fencing", id, "is said to write to another quorum disk");
+	if (!n->wrong_disk && !w->setup.defects)
+		sim_fail_unless(w, circumstances(w, n, sim_by_id(w, id)), "no-false-fencing", id,
+				"is said to write to another quorum disk");
 }
 
-/* Return true if the node's configuration asks for a reset for this reason, or if a fence agent has
- * reported success for the running node. A write that lands after its machine was fenced looks the
- * same to the peers. This does not use params.rejoins, which is under test. */
-static bool reset_was_requested(const struct sim_world *w, const struct sim_node *n,
-				enum qd_self_fence reason)
+/* Return true if the node's configuration asks for a reset for this reason. This does not use
+ * params.rejoins, which is under test. */
+static bool reset_was_requested(const struct sim_node *n, enum qd_self_fence reason)
 {
 	/* A reload takes effect only when the next read completes. */
 	const struct qd_params *p = &n->d.engine.state.params;
@@ -292,7 +299,7 @@ static bool reset_was_requested(const struct sim_world *w, const struct sim_node
 	case QD_SELF_FENCE_SCORE:
 		return p->reboot;
 	case QD_SELF_FENCE_EVICTED:
-		return always || n->undead || n->fabric_fenced || qd_has(w->check.forged, n->id);
+		return always;
 	case QD_SELF_FENCE_HEARTBEAT:
 		return p->self_fence_on_timeout;
 	case QD_SELF_FENCE_QUORATE:
@@ -304,9 +311,14 @@ static bool reset_was_requested(const struct sim_world *w, const struct sim_node
 /* no-unrequested-reset: a node resets itself only if the administrator has asked for that. */
 void sim_check_reset(struct sim_world *w, const struct sim_node *n, enum qd_self_fence reason)
 {
-	if (!reset_was_requested(w, n, reason))
-		sim_fail(w, "no-unrequested-reset", n->id,
-			 "resets itself although no setting asks for that");
+	const sim_exceptions reported = EXCEPTION(storage_fencing, n->fabric_fenced) |
+					EXCEPTION(false_success, n->undead) |
+					EXCEPTION(foreign_write, qd_has(w->check.forged, n->id));
+
+	if (!reset_was_requested(n, reason))
+		sim_fail_unless(w, reason == QD_SELF_FENCE_EVICTED ? reported : 0,
+				"no-unrequested-reset", n->id,
+				"resets itself although no setting asks for that");
 }
 
 /* With reboot="1", a node may reboot only if a peer with a sufficient score is running. The node
@@ -328,9 +340,8 @@ void sim_check_score_reboot(struct sim_world *w, const struct sim_node *victim)
 						   n->d.engine.state.ranking.score_sufficient)))
 			return;
 	}
-	if (!w->setup.spares)
-		sim_fail(w, "no-false-fencing", victim->id,
-			 "resets itself for its score though nobody is fitter");
+	sim_fail_unless(w, EXCEPTION(duplicate_id, w->setup.spares), "no-false-fencing", victim->id,
+			"resets itself for its score though nobody is fitter");
 }
 
 /* Peers stop waiting for a node's vote after vote_lifetime. By then, a node that has lost its disk

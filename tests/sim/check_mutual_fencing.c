@@ -25,7 +25,7 @@ static bool rounds_differ(const struct sim_world *w, const struct sim_command *a
 	const uint64_t late = a->alone_at < b->alone_at ? b->alone_at : a->alone_at;
 	const uint64_t drift = w->now - early - sim_drifted(w, w->now - early);
 
-	return late && late - early + drift > 1000 * (uint64_t)w->setup.token_ms / 4;
+	return early && late - early + drift > 1000 * (uint64_t)w->setup.token_ms / 4;
 }
 
 /* Return true if one node has restarted its corosync since the separation, and so knows no rounds. */
@@ -34,24 +34,40 @@ static bool one_has_missed_separation(const struct sim_node *a, const struct sim
 	return qd_has(a->joined, b->id) != qd_has(b->joined, a->id);
 }
 
+/* Return the exceptions of the race, in which at least one node of a pair fences without the disk. Two
+ * nodes that both have the disk need no rounds. */
+static sim_exceptions race_exceptions(const struct sim_world *w, const struct sim_node *by,
+				      const struct sim_node *victim)
+{
+	const struct sim_command *first = &victim->command[by->index];
+	const struct sim_command *second = &by->command[victim->index];
+	const bool merged = first->without_disk && first->alone_at &&
+			    qd_has(by->co.members, victim->id) && by->co.ring_at > first->alone_at;
+
+	if (qd_count(by->d.params.nodes) != 2 || !(first->without_disk || second->without_disk))
+		return 0;
+	return EXCEPTION(merge_during_race, merged) |
+	       EXCEPTION(missed_separation, one_has_missed_separation(by, victim)) |
+	       EXCEPTION(different_rounds, rounds_differ(w, first, second));
+}
+
 void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 			     const struct sim_node *victim, uint64_t acts_at)
 {
+	const struct qd_state *s = &by->d.engine.state;
 	const struct sim_command *first = &victim->command[by->index];
-	struct sim_command *second = &by->command[victim->index];
+	const uint64_t delay = sim_drifted(w, 1000 * (uint64_t)by->d.params.fence_delay_ms);
 
 	sim_separation_track(w, by);
-	*second = (struct sim_command){ .sent_at = w->now,
-					.acts_at = acts_at,
-					.alone_at = by->alone_at };
-	if (!acts_at || first->acts_at <= w->now)
-		return;
-
-	/* The first device has had its time, and breaks the assumption timely-fencing. */
-	if (w->now - first->sent_at >= sim_drifted(w, 1000 * (uint64_t)by->d.params.fence_delay_ms))
-		return;
-	if (qd_count(by->d.params.nodes) == 2 &&
-	    (rounds_differ(w, first, second) || one_has_missed_separation(by, victim)))
-		return;
-	sim_fail(w, "no-mutual-fencing", by->id, "fences a node that is fencing it");
+	by->command[victim->index] = (struct sim_command){
+		.sent_at = w->now,
+		.acts_at = acts_at,
+		.alone_at = by->alone_at,
+		.without_disk = !s->self.has_heartbeat || s->self.heartbeat_lapsed,
+	};
+	if (acts_at && first->acts_at > w->now)
+		sim_fail_unless(w,
+				EXCEPTION(slow_device, w->now - first->sent_at >= delay) |
+					race_exceptions(w, by, victim),
+				"no-mutual-fencing", by->id, "fences a node that is fencing it");
 }

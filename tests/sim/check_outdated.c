@@ -10,6 +10,8 @@
 
 void sim_last_quorate_forget(struct sim_world *w)
 {
+	if (w->check.last.members)
+		w->check.last.lost = w->check.last.members;
 	w->check.last.members = 0;
 }
 
@@ -43,11 +45,11 @@ static bool disk_can_know(const struct sim_world *w)
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *n = &w->node[i];
 
-		if (n->is_cman || (n->spare && n->on) || n->disk != w->node[0].disk ||
+		if (n->is_cman || n->excused || (n->spare && n->on) || n->disk != w->node[0].disk ||
 		    n->d.params.nodes != w->node[0].d.params.nodes)
 			return false;
 	}
-	return !w->storage.is_split && !w->check.excused;
+	return !w->storage.is_split;
 }
 
 /* The daemon of `n` has had a whole cycle in the quorate view that its corosync reports. */
@@ -119,25 +121,25 @@ static bool may_start(const struct sim_world *w, const struct sim_node *n)
 {
 	const struct sim_last_quorate *last = &w->check.last;
 
-	return n->data_accepted || qd_has(last->members, n->id) ||
+	return n->data_accepted || qd_has(last->members ? last->members : last->lost, n->id) ||
 	       last->quorate_at[n->id] >= last->reported_at;
 }
 
 void sim_check_not_outdated(struct sim_world *w, const struct sim_node *n, const char *what)
 {
 	const struct qd_state *s = &n->d.engine.state;
+	const struct sim_last_quorate *last = &w->check.last;
 
-	if (!s->params.wait_for_last || !w->check.last.members || !disk_can_know(w))
-		return;
-	if (sim_partition_was_quorate(w, n))
-		return;
-
-	/* The node has not been able to read the disk since the record was written. */
-	if (n->good_cycle_at && n->good_cycle_at < w->check.last.recorded_at)
+	if (!s->params.wait_for_last || !(last->members | last->lost) ||
+	    sim_partition_was_quorate(w, n))
 		return;
 	for_each_node (id, s->cs.members | qd_bit(n->id)) {
 		if (may_start(w, sim_by_id(w, id)))
 			return;
 	}
-	sim_fail(w, "no-outdated-start", n->id, what);
+	sim_fail_unless(w,
+			EXCEPTION(lost_record, !last->members || !disk_can_know(w)) |
+				EXCEPTION(unread_record,
+					  n->good_cycle_at && n->good_cycle_at < last->recorded_at),
+			"no-outdated-start", n->id, what);
 }

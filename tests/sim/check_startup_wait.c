@@ -65,7 +65,7 @@ static bool is_spared(const struct sim_world *w, const struct sim_absence *a)
 {
 	const uint32_t delay_ms = w->setup.startup_fence_delay_ms;
 
-	if (a->confirmed_at >= a->since || a->ran_cman)
+	if (a->confirmed_at >= a->since)
 		return false;
 	if (a->on_purpose || delay_ms == QD_NEVER || w->setup.startup == QD_STARTUP_FORBIDS_FENCING)
 		return true;
@@ -83,6 +83,7 @@ void sim_check_startup_wait(struct sim_world *w, const struct sim_node *n, const
 		return;
 	for_each_node (id, nodes & ~members) {
 		if (is_spared(w, &n->absence[id]))
-			sim_fail(w, "no-early-start", n->id, what);
+			sim_fail_unless(w, EXCEPTION(cman_peer, n->absence[id].ran_cman),
+					"no-early-start", n->id, what);
 	}
 }

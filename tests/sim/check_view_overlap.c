@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The property bounded-view-overlap: a node does not keep reporting a quorate view while a member
- * of that view is quorate without it. qdisk-safety(7) defines the property and its exemptions. */
+ * of that view is quorate without it. qdisk-safety(7) defines the property and its exceptions. */
 #include "sim.h"
 
 /* The allowance beyond vote_lifetime, in intervals. A block must be written and read both at the
@@ -62,28 +62,43 @@ static bool can_observe(const struct sim_world *w, const struct sim_node *n,
 	return qd_has(s->up, peer->id) && s->peer[peer->id - 1].missed < 2;
 }
 
+/* The views of `n` and `peer` overlap. An exception covers that until the bound has passed without one. */
+static void overlap_check(struct sim_world *w, struct sim_node *n, const struct sim_node *peer)
+{
+	struct sim_overlap *o = &n->overlap[peer->index];
+	const uint64_t now = sim_local(n, w->now);
+	const uint64_t limit = 1000 * qd_vote_lifetime_ms(&n->d.params) +
+			       MARGIN_INTERVALS * longer_interval(n, peer);
+	const sim_exceptions exceptions =
+		EXCEPTION(fencing_suspended, qd_fencing_suspended(&n->d.engine.state, now / 1000)) |
+		EXCEPTION(unseen_view, !can_observe(w, n, peer)) |
+		EXCEPTION(ending_view, !peer_prevails(w, n, peer));
+
+	if (!o->since)
+		*o = (struct sim_overlap){ .since = now };
+	if (limit > o->limit)
+		o->limit = limit;
+	if (exceptions) {
+		o->exceptions = exceptions;
+		o->bound_since = 0;
+	} else if (!o->bound_since) {
+		o->bound_since = now;
+	} else if (now - o->bound_since > o->limit) {
+		o->exceptions = 0;
+	}
+	if (now - o->since > o->limit)
+		sim_fail_unless(
+			w, o->exceptions, "bounded-view-overlap", n->id,
+			"still reports a quorate view whose members are quorate without it");
+}
+
 void sim_check_view_overlap(struct sim_world *w, struct sim_node *n)
 {
-	const uint64_t now = sim_local(n, w->now);
-	const bool applies = n->co.reported_seq == n->overlap_seq &&
-			     !qd_fencing_suspended(&n->d.engine.state, now / 1000);
-
-	n->overlap_seq = n->co.reported_seq;
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		const struct sim_node *peer = &w->node[i];
-		const uint64_t limit = 1000 * qd_vote_lifetime_ms(&n->d.params) +
-				       MARGIN_INTERVALS * longer_interval(n, peer);
-
-		if (!n->overlap_since[i] || limit > n->overlap_limit[i])
-			n->overlap_limit[i] = limit;
-		if (!applies || !views_overlap(n, peer) || !peer_prevails(w, n, peer) ||
-		    !can_observe(w, n, peer))
-			n->overlap_since[i] = 0;
-		else if (!n->overlap_since[i])
-			n->overlap_since[i] = now;
-		else if (now - n->overlap_since[i] > n->overlap_limit[i])
-			sim_fail(
-				w, "bounded-view-overlap", n->id,
-				"still reports a quorate view whose members are quorate without it");
+		if (n->co.reported_seq == n->overlap_seq && views_overlap(n, &w->node[i]))
+			overlap_check(w, n, &w->node[i]);
+		else
+			n->overlap[i].since = 0;
 	}
+	n->overlap_seq = n->co.reported_seq;
 }

@@ -445,6 +445,7 @@ static void uses_disk(struct sim_node *n, uint32_t disk)
 	if (disk == n->disk)
 		return;
 	n->disk = disk;
+	sim_last_quorate_forget(n->world); /* the record stays on the other disk */
 	storage->completed[n->id] = storage->completed_before[n->id] =
 		storage->completed_on_other_disk[n->id];
 	storage->completed_on_other_disk[n->id] = before;

@@ -155,11 +155,13 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	sim_check_startup_wait(w, n, "fences a node during the startup wait");
 	if (victim)
 		sim_check_fencing_without_disk(w, n, victim);
-	if (!incarnation && !qd_runs_without_disk(&n->d.engine.state) &&
-	    !qd_has(w->check.fence_requested | w->check.forged, node_id))
-		sim_fail(w, "no-false-fencing", node_id, "is fenced though it never ran");
-	if (sim_by_id(w, node_id) && !sim_declared_dead(w, node_id, incarnation)) {
-		sim_check_false_fencing(w, n, sim_by_id(w, node_id), "is fenced though it lives");
+	if (!incarnation && !qd_runs_without_disk(&n->d.engine.state))
+		sim_fail_unless(w,
+				EXCEPTION(requested, qd_has(w->check.fence_requested, node_id)) |
+					EXCEPTION(foreign_write, qd_has(w->check.forged, node_id)),
+				"no-false-fencing", node_id, "is fenced though it never ran");
+	if (victim) {
+		sim_check_false_fencing(w, n, victim, incarnation, "is fenced though it lives");
 		sim_check_fence_start(w, n, node_id, incarnation);
 	}
 	f->in_progress = true;
@@ -212,7 +214,7 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	f->heartbeat_was_hidden = heartbeat_is_hidden(w, n, victim);
 	if (f->false_success && v && v->on) {
 		sim_trace_add(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
-		w->check.excused |= 1u << v->index;
+		v->excused |= EXCEPTION(false_success, true);
 		v->undead = true;
 		v->false_success_at = w->now;
 	}
@@ -258,7 +260,7 @@ static void op_self_fence(void *ctx, enum qd_self_fence reason)
 	n->world->stats.self_fences++;
 	sim_check_reset(n->world, n, reason);
 	if (reason == QD_SELF_FENCE_HEARTBEAT || reason == QD_SELF_FENCE_QUORATE)
-		sim_check_false_fencing(n->world, NULL, n,
+		sim_check_false_fencing(n->world, NULL, n, 0,
 					"resets itself though others know that it lives");
 	if (reason == QD_SELF_FENCE_SCORE)
 		sim_check_score_reboot(n->world, n);

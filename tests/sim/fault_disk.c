@@ -286,7 +286,7 @@ static void marks_are_lost(struct sim_world *w)
 		if ((co->up && co->reported_quorate &&
 		     (uint32_t)__builtin_popcountll(co->reported_view) < w->quorum) ||
 		    w->node[i].count.quorum < w->quorum)
-			w->check.excused |= 1u << i;
+			w->node[i].excused |= EXCEPTION(other_disk, true);
 		w->node[i].outage_flag_is_lost = w->node[i].running && !w->node[i].is_cman;
 	}
 }

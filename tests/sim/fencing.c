@@ -3,17 +3,18 @@
 #include "sim.h"
 
 /* fenced-is-dead: an incarnation that a node considers fenced is no longer running, and has not
- * been followed by another one without a reboot. The property does not cover false successes of an
- * agent or duplicate node IDs. */
+ * been followed by another one without a reboot. */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim)
 {
 	uint64_t incarnation = n->d.engine.state.peer[victim - 1].fenced_incarnation;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		const struct sim_node *v = &w->node[i];
+		const sim_exceptions exceptions =
+			v->excused | EXCEPTION(duplicate_id, w->setup.spares);
 
-		if (v->id != victim || v->is_cman || v->spare || w->setup.spares ||
-		    w->check.excused >> i & 1)
+		/* CMAN's qdiskd has no engine whose incarnation could be compared. */
+		if (v->id != victim || v->is_cman)
 			continue;
 
 		/* An administrator may confirm a machine that is on, but runs no cluster software. */
@@ -27,7 +28,8 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 		    (v->d.engine.state.self.incarnation == incarnation ||
 		     (!v->d.engine.state.self.has_heartbeat &&
 		      v->d.engine.state.self.past_incarnation == incarnation)))
-			sim_fail(w, "fenced-is-dead", n->id, "a node counts as fenced and lives");
+			sim_fail_unless(w, exceptions, "fenced-is-dead", n->id,
+					"a node counts as fenced and lives");
 	}
 }
 

@@ -254,7 +254,21 @@ void sim_cpg_work(struct sim_world *w, struct sim_node *n);
 void sim_check_fence_requested(struct sim_world *w, const struct sim_node *master,
 			       uint32_t node_id);
 
+/* exceptions.c */
+/** Report a violation as sim_fail() does, but only count it if one of these exceptions covers it. */
+void sim_fail_unless(struct sim_world *w, sim_exceptions exceptions, const char *name,
+		     uint32_t node_id, const char *text);
+/** Return the set with the exception that has this name in qdisk-safety(7), or the empty set. */
+sim_exceptions sim_exception_named(const char *name);
+void sim_usage_add(struct sim_usage *sum, struct sim_usage one);
+/** Add the exceptions that the run has needed to the totals. Call this at its end. */
+void sim_exceptions_count(struct sim_world *w);
+/** Print a line for each exception in the totals, with this prefix. */
+void sim_exceptions_report(const struct sim_stats *s, const char *prefix);
+
 /* check.c */
+/** Return true if the property with this name must hold in this run. */
+bool sim_is_checked(const struct sim_world *w, const char *name);
 void sim_fail(struct sim_world *w, const char *name, uint32_t node_id, const char *text);
 void sim_check_event(struct sim_world *w); /* after each event that sets check.dirty */
 void sim_check_write(struct sim_world *w, struct sim_node *n, uint32_t slot, const uint8_t *bytes,
@@ -293,7 +307,7 @@ void sim_liveness_received(struct sim_world *w, struct sim_node *from, struct si
 /** The daemon of `by` processes the liveness messages that it has received. */
 void sim_liveness_processed(struct sim_world *w, const struct sim_node *by);
 void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
-			     const struct sim_node *victim, const char *what);
+			     const struct sim_node *victim, uint64_t incarnation, const char *what);
 /** Check that `by` has the disk, has been asked to fence the victim, or has won the race of a pair. */
 void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *by,
 				    const struct sim_node *victim);

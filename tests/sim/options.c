@@ -33,6 +33,8 @@ void sim_options_put(FILE *to, const struct sim_options *o)
 		fprintf(to, " --timing %d", o->timing);
 	if (o->adversary)
 		fprintf(to, " --adversary");
+	if (o->refused)
+		fprintf(to, " --refuse %s", o->refused);
 	if (o->no_stall_reset)
 		fprintf(to, " --no-stall-reset");
 	if (o->validated)
@@ -82,6 +84,7 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	sim_setup_without(ret, o->without);
 	ret->stall_reset = !o->no_stall_reset;
 	ret->adversary = o->adversary;
+	ret->refused = o->refused ? sim_exception_named(o->refused) : 0;
 	ret->trace = o->trace;
 	ret->defects = o->defects;
 	ret->defect_node = o->defect_node;
@@ -201,6 +204,12 @@ static bool expect_parse(const char *text, struct sim_options *o)
 	return true;
 }
 
+static bool refuse_parse(const char *text, struct sim_options *o)
+{
+	o->refused = text;
+	return sim_exception_named(text) != 0;
+}
+
 static bool write_parse(const char *text, struct sim_options *o)
 {
 	o->mode = SIM_WRITE_TRACES;
@@ -235,6 +244,7 @@ static bool value_parse(const char *name, const char *value, struct sim_options 
 		{ "--heal", heal_parse },
 		{ "--until", until_parse },
 		{ "--expect", expect_parse },
+		{ "--refuse", refuse_parse },
 		{ "--traces", traces_parse },
 		{ "--write-traces", write_parse },
 		{ "--scenario", scenario_parse },
@@ -308,7 +318,7 @@ int sim_options_usage(const char *program)
 		"usage: %s --seeds A-B|fresh [--kind KIND] [--nodes 2..%u] [--timing 0..%u] [--valid-timings]\n"
 		"           [--no-stall-reset] [--twice] [--keep-going] [--jobs N] [--seconds N] [--trace] [--hash] [--no-shrink]\n"
 		"           [--adversary] [--expect INVARIANT,...] [--without WORDS] [--defect WORDS] [--defect-node ID]\n"
-		"           [--plan SECONDS:FAULT#NUMBER,...|none] [--heal SECONDS] [--until SECONDS]\n"
+		"           [--plan SECONDS:FAULT#NUMBER,...|none] [--heal SECONDS] [--until SECONDS] [--refuse EXCEPTION]\n"
 		"       %s --tap [--traces FOLDER]\n"
 		"       %s --write-traces FOLDER\n"
 		"       %s --scenario NAME\nKINDs:",

@@ -105,4 +105,5 @@ void sim_report_totals(const struct sim_stats *s, double wall, double cpu, const
 		printf("%s %" PRIu64 " %s", i ? "," : "", s->fault[i],
 		       sim_fault_text((enum sim_fault)i));
 	printf("\n");
+	sim_exceptions_report(s, prefix);
 }

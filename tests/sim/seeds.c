@@ -62,6 +62,7 @@ bool sim_seed_run(struct sim_world *w, const struct sim_setup *setup, bool twice
 	uint64_t hash = run_once(w, setup);
 
 	w->stats.seeds++;
+	sim_exceptions_count(w);
 	if (w->check.failed || !twice)
 		return !w->check.failed;
 	if (run_once(w, setup) != hash)
@@ -188,6 +189,10 @@ static void stats_add(struct sim_stats *sum, const struct sim_stats *one)
 	sum->fences += one->fences;
 	for (unsigned i = 0; i < SIM_F_COUNT; i++)
 		sum->fault[i] += one->fault[i];
+	for (unsigned p = 0; p < SIM_EXCEPTED; p++) {
+		for (unsigned x = 0; x < SIM_EXCEPTIONS; x++)
+			sim_usage_add(&sum->usage[p][x], one->usage[p][x]);
+	}
 }
 
 static struct shared *shared_map(uint32_t jobs)

@@ -161,7 +161,7 @@ static bool round_times(struct shrink *s)
  * no plan and needs an end time instead. */
 static void plan_take(const struct sim_world *w, struct sim_options *o)
 {
-	if (o->planned || !(sim_kind_draws(w->setup.kind) || sim_kind_has_files(w->setup.kind)))
+	if (o->planned || !(sim_kind_draws(w->setup.kind) || w->setup.kind >= SIM_TASKS))
 		return;
 	o->planned = true;
 	o->fault_count = w->fault_count;

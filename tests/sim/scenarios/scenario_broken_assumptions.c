@@ -244,5 +244,5 @@ SCENARIO(checker_excuses_mark_that_survives_false_fencing)
 	AWAIT(victim->undead, 1000);
 	AWAIT(!victim->co.cast && !victim->co.reported_quorate, 1000);
 	sim_check_event(w);
-	EXPECT(w->check.excused & 1, "the exemption has ended although the node has kept its mark");
+	EXPECT(w->node[0].excused, "the exemption has ended although the node has kept its mark");
 }
