@@ -51,23 +51,61 @@ static sim_exceptions race_exceptions(const struct sim_world *w, const struct si
 	       EXCEPTION(different_rounds, rounds_differ(w, first, second));
 }
 
+/* Return true if the sender's partition has had a fault since it decided on this command. */
+static bool has_had_fault(struct sim_world *w, const struct sim_command *command)
+{
+	for_each_node (id, command->members) {
+		const struct sim_standing *s = &sim_by_id(w, id)->standing;
+
+		if (s->troubled_at > command->decided_at ||
+		    (!command->without_disk && s->diskless_at > command->decided_at))
+			return true;
+	}
+	return false;
+}
+
+/* Return the exceptions for a command that was still under way when its victim decided on `later`. Between
+ * partitions that keep working, the handover waits for Pacemaker however slow the device is. */
+static sim_exceptions delay_exceptions(struct sim_world *w, const struct sim_command *earlier,
+				       const struct sim_command *later, uint32_t delay_ms)
+{
+	const bool awaited =
+		earlier->by_pacemaker && !earlier->without_disk && !later->without_disk;
+	const bool late = w->now - earlier->decided_at >= sim_drifted(w, 1000 * (uint64_t)delay_ms);
+
+	return EXCEPTION(pending_request, earlier->by_pacemaker && has_had_fault(w, earlier)) |
+	       EXCEPTION(merged_victim, later->by_pacemaker && !earlier->by_pacemaker &&
+						later->merged_at > earlier->decided_at) |
+	       EXCEPTION(slow_device, late && !awaited);
+}
+
 void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
-			     const struct sim_node *victim, uint64_t acts_at)
+			     const struct sim_node *victim, uint64_t decided_at, uint64_t acts_at)
 {
 	const struct qd_state *s = &by->d.engine.state;
 	const struct sim_command *first = &victim->command[by->index];
-	const uint64_t delay = sim_drifted(w, 1000 * (uint64_t)by->d.params.fence_delay_ms);
+	struct sim_command *second = &by->command[victim->index];
+	const bool in_order = first->decided_at <= decided_at;
 
 	sim_separation_track(w, by);
-	by->command[victim->index] = (struct sim_command){
-		.sent_at = w->now,
+	*second = (struct sim_command){
+		.decided_at = decided_at,
 		.acts_at = acts_at,
 		.alone_at = by->alone_at,
-		.without_disk = !s->self.has_heartbeat || s->self.heartbeat_lapsed,
+		.by_pacemaker = qd_has(by->pacemaker.pending, victim->id),
+		.merged_at = by->standing.merged_at,
+		.members = by->co.members,
+		.without_disk = !s->self.has_heartbeat || s->self.heartbeat_lapsed ||
+				s->liveness.msg.disk_failed,
 	};
-	if (acts_at && first->acts_at > w->now)
+	if (!acts_at)
+		return;
+	if (first->acts_at > w->now)
 		sim_fail_unless(w,
-				EXCEPTION(slow_device, w->now - first->sent_at >= delay) |
-					race_exceptions(w, by, victim),
+				race_exceptions(w, by, victim) |
+					delay_exceptions(w, in_order ? first : second,
+							 in_order ? second : first,
+							 by->d.params.fence_delay_ms),
 				"no-mutual-fencing", by->id, "fences a node that is fencing it");
+	sim_check_power_loss(w, victim);
 }

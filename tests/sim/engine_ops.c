@@ -138,18 +138,10 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 
 /* ---- Fencing, which succeeds or fails after a random time ---- */
 
-static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
+static void fencing_check(struct sim_world *w, struct sim_node *n, uint32_t node_id,
+			  uint64_t incarnation)
 {
-	struct sim_node *n = node_of(ctx);
-	struct sim_world *w = n->world;
-	struct sim_fencing *f = &n->fencing[node_id];
 	const struct sim_node *victim = sim_by_id(w, node_id);
-	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
-	bool works =
-		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
-	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
-			     !w->setup.fabric_fencing;
-	uint64_t acts_at = 0;
 
 	sim_check_not_outdated(w, n, "fences a node although its own data is outdated");
 	sim_check_startup_wait(w, n, "fences a node during the startup wait");
@@ -164,13 +156,34 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 		sim_check_false_fencing(w, n, victim, incarnation, "is fenced though it lives");
 		sim_check_fence_start(w, n, node_id, incarnation);
 	}
-	f->in_progress = true;
-	f->ends = w->now + takes + 1; /* this cancels an operation that is still in progress */
-	f->incarnation = incarnation;
-	f->victim_power_gen = victim ? victim->power_gen : 0;
-	f->result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
-		    : works || false_success	     ? QD_FENCE_SUCCESS
-						     : QD_FENCE_FAILED;
+}
+
+/* End the operation with this result after `takes` microseconds, instead of as scheduled before. */
+static void fencing_ends(struct sim_node *n, uint32_t node_id, enum qd_fence_result result,
+			 uint64_t takes)
+{
+	struct sim_fencing *f = &n->fencing[node_id];
+
+	f->result = result;
+	f->ends = n->world->now + takes + 1;
+	sim_push(n->world, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
+}
+
+static void agent_runs(struct sim_world *w, struct sim_node *n, uint32_t node_id)
+{
+	struct sim_fencing *f = &n->fencing[node_id];
+	const struct sim_node *victim = sim_by_id(w, node_id);
+	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
+	bool works =
+		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
+	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
+			     !w->setup.fabric_fencing;
+	const enum qd_fence_result result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
+					    : works || false_success	     ? QD_FENCE_SUCCESS
+									     : QD_FENCE_FAILED;
+	uint64_t acts_at = 0;
+
+	f->retries = false;
 	f->false_success = false_success;
 	w->stats.fences++;
 	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000,
@@ -181,8 +194,42 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 		sim_push(w, acts_at, SIM_EV_FENCE_HIT, n->index, node_id, 0);
 	}
 	if (victim)
-		sim_check_fence_command(w, n, victim, acts_at);
-	sim_push(w, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
+		sim_check_fence_command(w, n, victim, f->decided_at, acts_at);
+	fencing_ends(n, node_id, result, takes);
+}
+
+static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
+{
+	struct sim_node *n = node_of(ctx);
+	struct sim_world *w = n->world;
+	struct sim_fencing *f = &n->fencing[node_id];
+	const struct sim_node *victim = sim_by_id(w, node_id);
+
+	fencing_check(w, n, node_id, incarnation);
+	f->in_progress = true;
+	f->decided_at = w->now;
+	f->retries = false;
+	f->incarnation = incarnation;
+	f->victim_power_gen = victim ? victim->power_gen : 0;
+	if (n->pacemaker.runs && n->news[node_id].unused) {
+		/* The daemon does not repeat what Pacemaker has just done. */
+		n->news[node_id].unused = false;
+		fencing_ends(n, node_id, QD_FENCE_SUCCESS, 0);
+	} else if (w->setup.agent_retry_ms && !sim_reaches_devices(w, n)) {
+		f->retries = true;
+		fencing_ends(n, node_id, QD_FENCE_FAILED, 1000 * (uint64_t)w->setup.agent_retry_ms);
+	} else {
+		agent_runs(w, n, node_id);
+	}
+}
+
+void sim_agents_retry(struct sim_world *w, struct sim_node *n)
+{
+	for_each_node (id, n->running && !n->frozen ? n->d.params.nodes : 0) {
+		if (n->fencing[id].retries && w->now < n->fencing[id].ends &&
+		    sim_reaches_devices(w, n))
+			agent_runs(w, n, id);
+	}
 }
 
 void sim_fence_hit(struct sim_world *w, uint32_t victim)
@@ -208,7 +255,8 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 	struct sim_fencing *f = &n->fencing[victim];
 	struct sim_node *v = sim_by_id(w, victim);
 
-	if (w->now != f->ends)
+	/* A stalled daemon receives the result late. */
+	if (!f->in_progress || w->now < f->ends)
 		return;
 	f->in_progress = false;
 	f->heartbeat_was_hidden = heartbeat_is_hidden(w, n, victim);
@@ -222,6 +270,8 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 		v->fabric_fenced = true;
 	if (f->result != QD_FENCE_FAILED)
 		n->absence[victim].confirmed_at = w->now;
+	if (n->pacemaker.runs && n->file.corosync_conf_only)
+		sim_pacemaker_result(w, n, victim, f->result != QD_FENCE_FAILED);
 	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result,
 			 !w->setup.second_hand_per_mille ||
 				 !sim_rng_chance(&w->rng, w->setup.second_hand_per_mille));

@@ -16,6 +16,7 @@ static const char *const properties[SIM_EXCEPTED] = {
 	"no-mutual-fencing",	  "no-eviction-of-silent-member",
 	"no-unrequested-reset",	  "fenced-is-dead",
 	"no-early-start",	  "no-outdated-start",
+	"one-side-survives",	  "eventual-takeover",
 	"stalled-node-is-fenced",
 };
 

@@ -35,10 +35,15 @@
 	X(stalled_corosync)   \
 	X(unseen_view)        \
 	X(ending_view)        \
+	X(pending_request)    \
+	X(merged_victim)      \
 	X(slow_device)        \
 	X(merge_during_race)  \
 	X(missed_separation)  \
-	X(different_rounds)
+	X(different_rounds)   \
+	X(unlimited_turn)     \
+	X(used_turn)          \
+	X(kept_services)
 
 #define SIM_EXCEPTION_ENUM(name) SIM_X_##name,
 enum { SIM_EXCEPTION_LIST(SIM_EXCEPTION_ENUM) SIM_EXCEPTIONS };

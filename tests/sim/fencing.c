@@ -67,9 +67,8 @@ bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id)
 	return true;
 }
 
-void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_t id)
+void sim_pacemaker_announces(struct sim_world *w, const struct sim_node *n, uint32_t id)
 {
-	sim_fence_hit(w, id);
 	for_each_node (member, n->co.members & ~qd_bit(id)) {
 		struct sim_node *m = sim_by_id(w, member);
 		const struct qd_state *s = &m->d.engine.state;
@@ -79,6 +78,12 @@ void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_
 						 .incarnation = s->peer[id - 1].block.incarnation,
 						 .membership_count = s->cs.membership_count };
 	}
+}
+
+void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_t id)
+{
+	sim_fence_hit(w, id);
+	sim_pacemaker_announces(w, n, id);
 }
 
 /* As in the daemon, news ends with a possible return of the node, but not with an unseen boot. */

@@ -118,6 +118,8 @@ void sim_engine_ops_init(struct sim_node *n);
 /** Run one step of the protocol under the adversary, in place of qd_step(). `ctx` is the machine. */
 void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in,
 			struct qd_actions *out);
+/** Let the agents of this daemon send their commands, if they now reach the devices. */
+void sim_agents_retry(struct sim_world *w, struct sim_node *n);
 void sim_fence_hit(struct sim_world *w, uint32_t victim);
 void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim);
 
@@ -126,7 +128,9 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 void sim_request_fence(struct sim_world *w, struct sim_node *n);
 /** Run "qdisk-tool fence-ack" for node `id` on `n`. Returns false if the daemon refuses. */
 bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id);
-/** The Pacemaker of `n` cuts the power of node `id`, and reports that in its partition. */
+/** The Pacemaker of `n` tells the daemons in its partition that node `id` has lost power. */
+void sim_pacemaker_announces(struct sim_world *w, const struct sim_node *n, uint32_t id);
+/** The same, after it has cut that power. */
 void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_t id);
 /** Give the engine those reports for which it waits, although it has not requested them. */
 void sim_news_tick(struct sim_world *w, struct sim_node *n);
@@ -319,9 +323,10 @@ void sim_check_vote_lifetime(struct sim_world *w, struct sim_node *n); /* after 
 /* check_mutual_fencing.c */
 /** Update sim_node.alone_at. Call this before each tick. */
 void sim_separation_track(const struct sim_world *w, struct sim_node *n);
-/** `by` sends a command to the victim's device, which cuts the power at `acts_at`, or never if 0. */
+/** `by` sends a command to the victim's device, which cuts the power at `acts_at`, or never if 0.
+ * Its daemon or its Pacemaker has decided on that at `decided_at`. */
 void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
-			     const struct sim_node *victim, uint64_t acts_at);
+			     const struct sim_node *victim, uint64_t decided_at, uint64_t acts_at);
 
 /* check_outdated.c */
 /** Call this when the corosync of `n` has reported a view. */
@@ -415,7 +420,8 @@ struct sim_fault_row {
 	void (*ends)(struct sim_world *w, struct sim_node *n, const struct sim_event *event);
 };
 extern const struct sim_fault_row sim_faults[SIM_F_COUNT], sim_disk_faults[SIM_F_COUNT],
-	sim_admin_faults[SIM_F_COUNT], sim_tasks[SIM_F_COUNT], sim_interference_faults[SIM_F_COUNT];
+	sim_admin_faults[SIM_F_COUNT], sim_tasks[SIM_F_COUNT], sim_interference_faults[SIM_F_COUNT],
+	sim_switch_faults[SIM_F_COUNT];
 
 /**
  * Make the node's corosync reload a corosync.conf with other votes.
@@ -631,10 +637,51 @@ bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n);
 void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n);
 void sim_probes_tick(struct sim_world *w, struct sim_node *n);
 
-/** Advance the node's Pacemaker, which must be running, and report its state to the daemon. */
-void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n);
-
 /* Return the group, 0 or 1, that must keep quorum when the network splits into these two. */
 uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master);
+
+/* ---- pacemaker.c ---- */
+
+/** Advance every Pacemaker that runs, now and from now on once per interval. */
+void sim_pacemakers_step(struct sim_world *w);
+/** Report the state of the node's Pacemaker and the results of the probes to its daemon. */
+void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n);
+/** The node's Pacemaker starts or ends together with its corosync, and forgets what it knew. */
+void sim_pacemaker_reset(const struct sim_world *w, struct sim_node *n);
+/** The node tells its members that it shuts down, so that they do not fence it. */
+void sim_pacemaker_leaves(struct sim_world *w, const struct sim_node *n);
+/** The Pacemakers in the partition of `n` learn the result of an operation against node `id`. */
+void sim_pacemaker_result(struct sim_world *w, const struct sim_node *n, uint32_t id, bool success);
+/** Return the nodes that the Pacemaker of `n` must fence before it starts a service. */
+qd_mask sim_unclean_nodes(const struct sim_node *n);
+
+/* ---- real.c ---- */
+
+/** Return the setup for this seed. With `nodes` 0, the number of nodes is drawn too. */
+struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes);
+/** Configure the daemons and the Pacemakers. Call this before any machine boots. */
+void sim_real_begin(struct sim_world *w);
+/** Draw the plan, which begins now. */
+void sim_real_draw_faults(struct sim_world *w);
+/** Advance the surroundings of all machines, and check the outcome. Call this once per interval. */
+void sim_real_step(struct sim_world *w);
+
+/* ---- fault_switch.c ---- */
+
+/** Apply the state of the node's network to its probes, its heuristic, its disk and its agents. */
+void sim_network_apply(struct sim_world *w, struct sim_node *n);
+
+/* ---- check_outcome.c ---- */
+
+/** Check one-side-survives and switch-restart-resets-no-node when this machine loses power, or is certain to. */
+void sim_check_power_loss(struct sim_world *w, const struct sim_node *n);
+/** Update sim_node.standing. Call this once per interval, before Pacemaker acts. */
+void sim_standing_update(const struct sim_world *w, struct sim_node *n);
+/** Check eventual-takeover. Call this once per interval. */
+void sim_check_takeover(struct sim_world *w);
+/** Return true if the node's Pacemaker may run the services, because no node is left to fence. */
+bool sim_may_serve(const struct sim_world *w, const struct sim_node *n);
+/** Return true if the healing of the faults must wait, because their outcome is not known yet. */
+bool sim_outcome_is_open(const struct sim_world *w);
 
 #endif

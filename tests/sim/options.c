@@ -79,7 +79,7 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	enum sim_kind kind = (enum sim_kind)sim_options_of(o, seed).kind;
 
 	sim_setup_draw(ret, seed, kind, o->nodes, o->timing);
-	if (o->validated && kind != SIM_LEGACY && !sim_kind_has_files(kind))
+	if (o->validated && kind != SIM_LEGACY && kind != SIM_REAL && !sim_kind_has_files(kind))
 		sim_valid_timings_draw(ret);
 	sim_setup_without(ret, o->without);
 	ret->stall_reset = !o->no_stall_reset;

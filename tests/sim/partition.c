@@ -16,7 +16,7 @@ static uint64_t hash(const struct sim_world *w, uint64_t a, uint64_t b)
 
 bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n)
 {
-	return !w->setup.devices_in_group_0 || n->group == 0;
+	return !w->setup.devices_in_group_0 || (n->group == 0 && w->now >= w->devices_return_at);
 }
 
 /* Return true if the probes' results are certain to reach the master before the new membership. A

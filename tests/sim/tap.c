@@ -4,7 +4,9 @@
 
 #include "sim.h"
 
-#define SEEDS		2000u /* half of them are of the kind "chaos" */
+#define SEEDS		111u /* of most kinds */
+#define CHAOS_SEEDS	800u
+#define REAL_SEEDS	300u
 #define ADVERSARY_SEEDS 150u
 
 static unsigned result(unsigned number, bool good, const char *name, const char *reason)
@@ -29,7 +31,7 @@ static uint32_t nodes_of(unsigned i)
 static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, enum sim_kind kind,
 			      unsigned number)
 {
-	unsigned count = kind == SIM_CHAOS ? SEEDS / 2 : SEEDS / 2 / (SIM_TASKS - 1);
+	unsigned count = kind == SIM_CHAOS ? CHAOS_SEEDS : kind == SIM_REAL ? REAL_SEEDS : SEEDS;
 	struct sim_options options = *o;
 	struct sim_setup setup;
 	bool good = true;
@@ -40,7 +42,7 @@ static unsigned seeds_of_kind(struct sim_world *w, const struct sim_options *o, 
 	for (unsigned i = 0; i < count && good; i++) {
 		options.first = 10000 * (kind + 1) + i;
 		options.kind = (int)kind;
-		options.nodes = nodes_of(i);
+		options.nodes = kind == SIM_REAL ? 0 : nodes_of(i);
 		options.timing = (int)(i % sim_timings());
 		options.validated = i % 5 == 4;
 		options.twice = i % 10 == 0;

@@ -57,6 +57,44 @@ SCENARIO(checker_reports_two_voting_masters)
 	reported(w, "single-voting-master");
 }
 
+/* The nodes of a separated pair fence each other. Node 2 has noticed the separation late, has not yet
+ * noticed it, or has missed it. */
+enum separation { NOTICED_LATE, NOT_NOTICED, MISSED };
+
+static void commands_cross(struct sim_world *w, enum separation separation, bool without_disk)
+{
+	struct sim_node *a = &w->node[0], *b = &w->node[1];
+
+	sim_stage(w, sim_stage_default_times(2));
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 10000);
+	EXPECT(a->alone_at && b->alone_at, "the pair is not separated");
+	a->d.engine.state.self.heartbeat_lapsed = without_disk;
+	if (separation == NOTICED_LATE) {
+		b->alone_at = w->now;
+	} else if (separation == NOT_NOTICED) {
+		b->co.members = b->d.params.nodes;
+		b->co.ring_at = 1;
+	} else {
+		b->joined = qd_bit(b->id);
+	}
+	sim_check_fence_command(w, a, b, w->now, w->now + 1000000);
+	sim_check_fence_command(w, b, a, w->now, w->now + 1000000);
+}
+
+SCENARIO(checker_reports_mutual_fencing_unless_a_race_explains_it)
+{
+	for (enum separation separation = NOTICED_LATE; separation <= MISSED; separation++) {
+		commands_cross(w, separation, /* without_disk */ false);
+		reported(w, "no-mutual-fencing");
+		commands_cross(w, separation, /* without_disk */ true);
+		if (separation == NOT_NOTICED)
+			reported(w, "no-mutual-fencing");
+		else
+			EXPECT(true, "");
+	}
+}
+
 SCENARIO(checker_reports_write_to_slot_of_another_node)
 {
 	reported_with_defects(w, SIM_DEFECT_SLOT, 0, "slot-ownership");

@@ -77,7 +77,7 @@ SCENARIO(survivor_fences_in_its_first_round_if_the_disk_dies_with_its_peer)
 		sim_power_off(w, &w->node[!n->index], "dies");
 		AWAIT(n->co.members == qd_bit(n->id), 10000);
 		sim_stage_wait(w, n->id * 6500 + 300);
-		EXPECT(n->command[!n->index].sent_at, "the survivor waits for a later round");
+		EXPECT(n->command[!n->index].decided_at, "the survivor waits for a later round");
 	}
 }
 
@@ -125,7 +125,7 @@ SCENARIO(node_that_can_only_read_the_disk_fences_only_a_silent_peer)
 	qd_engine_maintenance(&w->node[1].d.engine, 3600);
 	sim_stage_networks(w, "ab");
 	sim_stage_wait(w, 60000);
-	EXPECT(!w->node[0].command[1].sent_at, "node 1 fences a peer that writes heartbeats");
+	EXPECT(!w->node[0].command[1].decided_at, "node 1 fences a peer that writes heartbeats");
 	sim_power_off(w, &w->node[1], "dies");
 	EXPECT(survivor(w) == 0, "node 1 does not take over");
 }

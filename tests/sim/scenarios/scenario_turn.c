@@ -19,11 +19,12 @@ static void cluster_start(struct sim_world *w, uint32_t nodes, bool freezes, uin
 		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
 							       .freezes = freezes,
 							       .operation_ms = operation_ms };
+	sim_pacemakers_step(w);
 }
 
 static bool node_1_fences(struct sim_world *w)
 {
-	return w->node[0].pacemaker.ends != 0;
+	return w->node[0].pacemaker.pending != 0;
 }
 
 static void network_fails(struct sim_world *w, const char *groups)
@@ -221,7 +222,7 @@ SCENARIO(success_outlasts_a_stall_among_the_winners_but_not_their_separation)
 {
 	two_losers_are_fenced_serially(w, "aabb", /* broken */ qd_bit(4));
 	w->node[1].pacemaker.runs = false;
-	w->node[1].pacemaker.ends = 0;
+	w->node[1].pacemaker.pending = 0;
 	sim_stage_networks(w, "acbb");
 	sim_stage_wait(w, 1800);
 	sim_stage_networks(w, "aabb");
@@ -277,7 +278,7 @@ static void switched_cluster_start(struct sim_world *w, uint32_t nodes, bool fre
 
 static bool some_node_fences(struct sim_world *w)
 {
-	return w->node[0].pacemaker.ends || w->node[1].pacemaker.ends;
+	return w->node[0].pacemaker.pending || w->node[1].pacemaker.pending;
 }
 
 static bool fencing_begins_within(struct sim_world *w, uint32_t ms)

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The properties one-side-survives, switch-restart-resets-no-node and eventual-takeover of
+ * qdisk-safety(7). They concern what qdiskd and Pacemaker do together, in the kind "real". */
+#include "sim.h"
+
+/* A takeover that has been due for this long will not happen. The time covers a failed turn of every
+ * other partition, and the fencing of four nodes one after the other. */
+#define TAKEOVER_US 400000000u
+
+void sim_check_power_loss(struct sim_world *w, const struct sim_node *n)
+{
+	struct sim_goal *goal = &w->goal;
+	/* The speed of the devices matters only if one side has lost the disk. */
+	const bool slow =
+		w->setup.disk_in_group_0 && w->setup.fence_max_ms > n->d.params.fence_delay_ms;
+
+	goal->reset |= qd_bit(n->id);
+	if ((goal->reset & goal->side) && (goal->reset & ~goal->side))
+		sim_fail_unless(w, EXCEPTION(slow_device, slow), "one-side-survives", n->id,
+				"both sides of one split have lost a node");
+	if (goal->all_survive)
+		sim_fail(w, "switch-restart-resets-no-node", n->id,
+			 "is reset by a restart of the switch");
+}
+
+/* ---- eventual-takeover ---- */
+
+static bool has_membership(const struct sim_world *w, const struct sim_node *n)
+{
+	return sim_totem_flows(w, n) && !n->co.syncing;
+}
+
+static bool has_disk(const struct sim_world *w, const struct sim_node *n)
+{
+	return sim_awake(n) && w->now - n->heartbeat_start <= sim_cycles(w, 5);
+}
+
+void sim_standing_update(const struct sim_world *w, struct sim_node *n)
+{
+	struct sim_standing *s = &n->standing;
+
+	if (!has_disk(w, n))
+		s->diskless_at = w->now;
+	if (!has_membership(w, n) || !sim_awake(n) || n->score < n->score_max)
+		s->troubled_at = w->now;
+	if (!has_membership(w, n))
+		return;
+	if (!qd_ring_id_equal(s->ring, n->co.ring)) {
+		if (n->co.members & ~s->members)
+			s->merged_at = n->co.ring_at;
+		s->ring = n->co.ring;
+		s->members = n->co.members;
+		s->quorate = s->had_quorum = false;
+		s->troubled_at = n->co.ring_at;
+	}
+	if (n->co.reported_quorate && !s->quorate)
+		s->got_quorum_unplugged =
+			n->pacemaker.network == (QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT);
+	s->had_quorum |= s->quorate && !n->co.reported_quorate;
+	s->quorate = n->co.reported_quorate;
+}
+
+bool sim_may_serve(const struct sim_world *w, const struct sim_node *n)
+{
+	return n->co.reported_quorate && !sim_unclean_nodes(n) && has_membership(w, n);
+}
+
+/* Outage mode gives a minority no vote while it sees another node running. */
+static bool is_barred(const struct sim_world *w, const struct sim_node *n)
+{
+	if (!n->d.params.outage_mode || 2 * qd_count(n->co.members) >= w->setup.nodes)
+		return false;
+	for_each_node (id, n->d.params.nodes & ~n->co.members) {
+		if (has_disk(w, &w->node[id - 1]))
+			return true;
+	}
+	return false;
+}
+
+/* Return true if the node's partition can fence, and may be quorate. Other properties cover the startup
+ * wait. */
+static bool could_take_over(const struct sim_world *w, const struct sim_node *n)
+{
+	if (is_barred(w, n))
+		return false;
+	return has_membership(w, n) && sim_reaches_devices(w, n) && sim_awake(n) &&
+	       w->now >= n->hang_until && !n->d.engine.state.starting.awaited;
+}
+
+/* Return a node whose partition could take over while no partition has done so, or NULL. */
+static const struct sim_node *waiting_node(const struct sim_world *w)
+{
+	const struct sim_node *found = NULL;
+
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (sim_may_serve(w, &w->node[i]))
+			return NULL;
+		if (!found && could_take_over(w, &w->node[i]))
+			found = &w->node[i];
+	}
+	return found;
+}
+
+/* Return why the partition of `holder` may keep quorum, although only that of `n` can fence. */
+static sim_exceptions holder_exceptions(const struct sim_node *holder, const struct sim_node *n)
+{
+	const qd_mask nodes = n->d.params.nodes;
+	const struct sim_pacemaker *p = &holder->pacemaker;
+	const bool passed_probe = qd_is_majority(n->co.members, nodes) ||
+				  (n->d.engine.probe.results & QD_EXT_CAN_FENCE);
+
+	return EXCEPTION(unlimited_turn,
+			 qd_is_majority(holder->co.members, nodes) || p->has_fenced) |
+	       EXCEPTION(used_turn,
+			 n->standing.had_quorum && !holder->standing.got_quorum_unplugged) |
+	       EXCEPTION(kept_services, p->serves && !p->freezes && !passed_probe);
+}
+
+void sim_check_takeover(struct sim_world *w)
+{
+	const struct sim_node *n = waiting_node(w);
+	sim_exceptions exceptions = 0;
+
+	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by)
+		w->goal.waits_since = w->now;
+	if (!n || w->now - w->goal.waits_since <= TAKEOVER_US)
+		return;
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (w->node[i].co.reported_quorate && !sim_reaches_devices(w, &w->node[i]))
+			exceptions |= holder_exceptions(&w->node[i], n);
+	}
+	sim_fail_unless(w, exceptions, "eventual-takeover", n->id,
+			"could fence and take over, but keeps waiting");
+}
+
+bool sim_outcome_is_open(const struct sim_world *w)
+{
+	if (w->now < w->goal.last_stage_at + sim_cycles(w, 5))
+		return true;
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (w->node[i].co.up && !has_membership(w, &w->node[i]) &&
+		    w->now < w->heal_at + TAKEOVER_US)
+			return true;
+	}
+	return waiting_node(w) && w->now - w->goal.waits_since <= TAKEOVER_US + w->interval_us;
+}

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The kind "real": the clusters that the manual tells users to build, with the faults of real hardware.
+ *
+ * Two to five nodes run Pacemaker. Half of the clusters have the settings that "qdisk-tool add-disk"
+ * writes, and half have the cluster.conf of qdisk-setup(7). The production code derives all parameters. */
+#include "sim.h"
+
+/* ---- The cluster ---- */
+
+static void config_write(struct qd_config *c, uint32_t nodes, bool guide)
+{
+	c->corosync_conf_only = !guide;
+	c->label[0] = 'x';
+	c->fence = QD_FENCE_AUTO;
+	c->tko_up = c->upgrade_wait = c->master_wait = c->path_timeout_ms = QD_UNSET;
+	c->fence_delay_ms = c->startup_fence_delay_ms = c->wait_for_last = QD_UNSET;
+	c->allow_kill = c->master_wins = c->token_ms = c->expected_votes = QD_UNSET;
+
+	/* The guide's fence methods make outage mode the default of a pair. */
+	c->outage_mode = !guide || nodes == 2;
+	c->interval_ms = guide ? 1000 : QD_UNSET;
+	c->tko = guide ? 10 : QD_UNSET;
+	c->votes = guide ? nodes - 1 : QD_UNSET;
+	c->reboot = guide ? 0 : QD_UNSET;
+	c->heuristic_count = guide;
+	c->heuristic[0] = (struct qd_heuristic){ .program = "qdisk-ping",
+						 .score = 1,
+						 .interval_ms = 2000,
+						 .tko = 4,
+						 .timeout_ms = QD_UNSET };
+}
+
+/* add-disk keeps corosync's default token timeout, which grows with the number of nodes. */
+static struct qd_params params_of(uint32_t nodes, bool guide, uint32_t id)
+{
+	static struct qd_findings found; /* these two are too large for the stack */
+	static struct qd_config c;
+	struct qd_cs_config f = { .known = true,
+				  .node_id = id,
+				  .cluster = "simulated",
+				  .provider = "corosync_votequorum",
+				  .model = "qdisk",
+				  .node_count = nodes,
+				  .device_votes = nodes - 1,
+				  .expected_votes = 2 * nodes - 1,
+				  .token_ms = guide ? 21000 : 3000 + 650 * (nodes - 2) };
+	struct qd_params p;
+
+	config_write(&c, nodes, guide);
+	f.consensus_ms = guide ? qd_cman_consensus_ms(f.token_ms, nodes)
+			       : qd_default_consensus_ms(f.token_ms);
+	for (uint32_t i = 0; i < nodes; i++) {
+		f.node[i].node_id = i + 1;
+		f.node[i].votes = 1;
+	}
+	(void)qd_params_resolve(&c, &f, &p, &found); /* only to obtain the timings */
+	f.device_timeout_ms = (uint32_t)qd_withdraw_timeout_ms(&p.timings);
+	f.device_sync_timeout_ms = (uint32_t)qd_min_sync_timeout_ms(&p.timings);
+	(void)qd_params_resolve(&c, &f, &p, &found);
+	assert(found.errors == 0);
+	return p;
+}
+
+/* Choose the fence devices, and what else shares corosync's network. */
+static void hardware_draw(struct sim_setup *s, struct sim_rng *rng)
+{
+	const uint32_t slowest_ms = sim_rng_chance(rng, 500) ? 10000 : 30000;
+
+	s->fence_min_ms = s->fence_max_ms = (uint32_t)sim_rng_range(rng, 2000, slowest_ms);
+	s->agent_retry_ms = (uint32_t)sim_rng_range(rng, 3000, 40000);
+	s->gateway_answers = sim_rng_chance(rng, 600) || s->heuristics;
+	s->gateway_in_group_0 = sim_rng_chance(rng, 800);
+	s->devices_in_group_0 = sim_rng_chance(rng, 750) && s->gateway_in_group_0;
+	s->disk_in_group_0 = sim_rng_chance(rng, 200);
+}
+
+struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
+{
+	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };
+	const uint32_t drawn = sizes[sim_rng_range(rng, 0, sizeof(sizes) / sizeof(sizes[0]) - 1)];
+	const bool guide = sim_rng_chance(rng, 500);
+	const struct qd_params p = params_of(nodes ? nodes : drawn, guide, 1);
+	struct sim_setup s = {
+		.seed = seed,
+		.kind = SIM_REAL,
+		.nodes = p.node_count,
+		.timings = p.timings,
+		.token_ms = p.token_ms,
+		.consensus_ms = p.consensus_ms,
+		.validated = true,
+		.explicit_timings = guide,
+		.heuristics = guide,
+		.without_cluster_conf = guide ? 0 : UINT32_MAX,
+		.lease_ms = p.lease_ms,
+		.startup_fence_delay_ms = p.startup_fence_delay_ms,
+		.startup = QD_STARTUP_FENCES,
+		.fencing = true,
+		.fence_ok_per_mille = 1000,
+		.devices_act_last = true,
+		.restart = true,
+		.boot_min_ms = 30000,
+		.boot_max_ms = 180000,
+		.daemon_min_ms = 50,
+		.daemon_max_ms = 900,
+	};
+
+	hardware_draw(&s, rng);
+	return s;
+}
+
+/* Half of the administrators whose devices are slow raise fence_delay, as qdisk(5) advises. */
+void sim_real_begin(struct sim_world *w)
+{
+	const bool guide = !w->setup.without_cluster_conf, serial = sim_rng_chance(&w->plan, 500);
+	const bool heeds = sim_rng_chance(&w->plan, 500);
+	const uint32_t advised_ms =
+		w->setup.fence_max_ms + w->setup.token_ms + w->setup.consensus_ms;
+
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		w->node[i].want = params_of(w->setup.nodes, guide, w->node[i].id);
+		if (heeds && w->setup.fence_max_ms > w->node[i].want.fence_delay_ms)
+			w->node[i].want.fence_delay_ms = advised_ms;
+		w->node[i].pacemaker =
+			(struct sim_pacemaker){ .runs = true,
+						.freezes = w->setup.nodes == 2,
+						.serial = serial,
+						.uses_fence_qdisk = guide,
+						.operation_ms = w->setup.fence_max_ms };
+	}
+	sim_pacemakers_step(w);
+}
+
+/* ---- The plan ---- */
+
+static const enum sim_fault network_faults[] = {
+	SIM_F_TWO_WAY_SPLIT,  SIM_F_TWO_WAY_SPLIT, SIM_F_TWO_WAY_SPLIT,
+	SIM_F_SWITCH_RESTART, SIM_F_SWITCH_FAILS,  SIM_F_SWITCH_FAILS,
+};
+
+static const enum sim_fault other_faults[] = {
+	SIM_F_STOP,
+	SIM_F_STOP,
+	SIM_F_STOP,
+	SIM_F_RESTART_ALL,
+	SIM_F_NODE_DIES,
+	SIM_F_NODE_DIES,
+	SIM_F_POWER,
+	SIM_F_NODE_PAUSED,
+	SIM_F_SPLIT,
+	SIM_F_MERGE,
+	SIM_F_MEMBERSHIP_FLAPS,
+	SIM_F_ONE_WAY,
+	SIM_F_DAEMON_KILLED,
+	SIM_F_DAEMON_PAUSED,
+	SIM_F_COROSYNC_KILLED,
+	SIM_F_COROSYNC_PAUSED,
+	SIM_F_DISK_SLOW,
+	SIM_F_DISK_HANGS,
+	SIM_F_DISK_ERRORS,
+	SIM_F_DISK_HANGS_ALL,
+	SIM_F_DISK_DIES,
+	SIM_F_DISK_ONE_LEFT,
+	SIM_F_OUTAGE,
+	SIM_F_SCORE,
+};
+
+#define ONE_OF(faults) ((faults)[sim_plan_random(w, 0, sizeof(faults) / sizeof((faults)[0]) - 1)])
+
+/* Half of the runs have one network fault and nothing else. In the others, faults mostly follow each
+ * other while corosync or a fence device is still at work. Some runs leave time for machines to boot. */
+void sim_real_draw_faults(struct sim_world *w)
+{
+	const bool single = sim_rng_chance(&w->plan, 500), boots = sim_rng_chance(&w->plan, 60);
+	const uint64_t gap_ms =
+		boots ? w->setup.boot_max_ms
+		      : w->setup.token_ms + w->setup.consensus_ms + w->setup.fence_max_ms;
+	uint64_t at = w->now;
+
+	w->goal.single_fault = single;
+	w->fault_count = single ? 1 : (uint32_t)sim_plan_random(w, 1, 4);
+	for (uint32_t i = 0; i < w->fault_count; i++) {
+		const bool network = single || sim_rng_chance(&w->plan, 200);
+
+		w->fault[i] = (struct sim_planned){
+			.at = at,
+			.fault = network ? ONE_OF(network_faults) : ONE_OF(other_faults),
+			.stream = i,
+		};
+		at += sim_plan_random(w, 0, 1000 * gap_ms);
+	}
+	w->heal_at = at;
+}
+
+/* ---- The services ---- */
+
+/* The ranking and the turns depend on where the services run. */
+static void services_step(struct sim_world *w)
+{
+	struct sim_node *candidate = &w->node[sim_random(w, 0, w->setup.nodes - 1)];
+	bool run = false;
+
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		struct sim_pacemaker *p = &w->node[i].pacemaker;
+
+		p->serves = p->serves && (p->freezes || w->node[i].co.reported_quorate);
+		run |= p->serves;
+	}
+	if (run || !sim_may_serve(w, candidate))
+		return;
+	sim_trace_add(w, candidate->id, "Pacemaker starts the services", 0, 0, 0);
+	candidate->pacemaker.serves = true;
+}
+
+void sim_real_step(struct sim_world *w)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++)
+		sim_network_apply(w, &w->node[i]);
+	services_step(w);
+	sim_check_takeover(w);
+}
