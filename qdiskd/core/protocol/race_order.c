@@ -109,10 +109,18 @@ bool race_holds_back(const struct qd_state *s, uint64_t now_ms)
 		       peer_of(s, qd_lowest(peers(s)))->heartbeat_after_ms;
 }
 
+/* Return how long a minority lets a silent majority fence first, which may only lack the disk. */
+static uint64_t majority_lead_ms(const struct qd_state *s)
+{
+	const uint64_t expiry_ms = qd_cluster_vote_expiry_wait_ms(s);
+
+	return expiry_ms > s->params.fence_delay_ms ? expiry_ms : s->params.fence_delay_ms;
+}
+
 bool outage_delays_fencing(const struct qd_state *s, uint64_t now_ms)
 {
 	if (qd_is_majority(qd_outage_blockers(s), s->params.nodes))
-		return now_ms < s->guard.membership.since_ms + qd_cluster_vote_expiry_wait_ms(s);
+		return now_ms < s->guard.membership.since_ms + majority_lead_ms(s);
 
 	/* The peer leaves time for only one attempt. */
 	if (round_is_closed(s, now_ms) && peer_of(s, qd_lowest(peers(s)))->fence_attempts)

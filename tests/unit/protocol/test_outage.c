@@ -616,6 +616,16 @@ TEST(minority_fences_a_silent_majority_after_a_delay, trio)
 	is(m.cast, 1);
 }
 
+TEST(minority_gives_a_silent_majority_a_longer_fence_delay, trio)
+{
+	m.s.params.fence_delay_ms = 3 * LONG * INTERVAL;
+	nodes_die(5);
+	cycles(2 * LONG);
+	is(m.fences, 0);
+	cycles(2 * LONG);
+	is(m.fenced, 5);
+}
+
 CASE(minority_does_not_fence_while_a_blocker_writes, trio, m.heartbeating = 4, is_alone(),
      cycles(LONG), is(m.fences, 0), is(m.vote.vote.cast, false))
 CASE(minority_does_not_fence_if_the_vote_would_not_make_it_quorate, trio, m.s.params.votes = 1,

@@ -64,6 +64,31 @@ long_outage_of_the_only_switch_resets_no_node() {
 	no_node_died "$since"
 }
 
+reloads_of_n3() { grep -c 'configuration reloaded' "$RIG_ST/n3/qdiskd.out" || :; }
+has_reloaded_since() { [ "$(reloads_of_n3)" -gt "$1" ]; }
+
+# The link between two rooms fails, and the storage is in that of n3. The BMCs are on a management
+# network, and take longer than vote_expiry_wait.
+majority_without_the_disk_has_fence_delay_to_fence_the_minority() {
+	local n server reloads
+	second_network
+	if has_disk; then
+		for n in 1 2 3; do
+			node_exec $n sed -i 's/^\s*qdisk {/&\nfence_delay: 45s/' /etc/corosync/corosync.conf
+		done
+		reloads=$(reloads_of_n3)
+		node_exec 1 corosync-cfgtool -R > /dev/null
+		await 60 has_reloaded_since "$reloads"
+	fi
+	server=$(server_pid 1)
+	cable_down 3
+	disk_path "1 2" hang rw
+	disk_was_hit 1
+	await 120 has_died 3
+	power_requests_are n3
+	[ "$(server_pid 1)" = "$server" ]
+}
+
 scenario_reset() { :; } # each scenario has its own cluster
 
 for kind in $KINDS; do
@@ -71,6 +96,10 @@ for kind in $KINDS; do
 	# With two_node, both partitions keep quorum by design, so that is no failure there.
 	has_disk || SCENARIO_CHECKED_UNTIL=$((1 << 62))
 	scenario pulled_cable_resets_only_one_node
+	if long_or_skip majority_without_the_disk_has_fence_delay_to_fence_the_minority; then
+		BMC_LAG_S=30 cluster_replace "$kind" 3 1
+		scenario majority_without_the_disk_has_fence_delay_to_fence_the_minority
+	fi
 	has_disk || continue
 	BMC_LAG_S=6 PAIR_DELAY=pcmk_delay_max=5s cluster_replace "$kind" 2 2
 	scenario default_lead_suffices_for_slow_bmcs
