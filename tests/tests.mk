@@ -282,19 +282,12 @@ define soak_model
 	$(Q)BUILD=$B tests/mutants/run.sh lockstep.txt
 endef
 
-# Run the simulator with fresh random seeds on all CPUs, for SECONDS seconds per campaign.
+# Run the simulator on other processors, and then its campaigns of fixed seeds on all CPUs.
 define soak_sim
 	$(Q)tests/lib/tools/packages.sh --cross
 	$(Q)$(build) $T/sim
 	$(Q)PROCESSORS="s390x arm64 ppc64el" $(run) tests/sim/processors.sh
-	$(Q)$T/sim --seeds fresh --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --adversary --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind tasks --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind outage --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind outage --nodes 2 --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind interference --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind cache --jobs $$(nproc) --seconds $(SECONDS)
-	$(Q)$T/sim --seeds fresh --kind boot --jobs $$(nproc) --seconds $(SECONDS)
+	$(Q)TESTS_TELL=1 $(run) -t 14400 tests/sim/soak.sh
 endef
 
 # Measure how many of COUNT random mutants the tests of `make check` detect; see tests/mutants/README.
@@ -347,7 +340,7 @@ endef
 # Run random sequences of administrative tasks and failures.
 define soak_days
 	$(Q)$(build) $(needs_cluster)
-	$(Q)$(as_root) tests/lib/tools/days 20
+	$(Q)$(as_root) tests/lib/tools/days 20 $(SEED)
 endef
 
 # Inject all transient faults of normal operation, each at full length. This takes over an hour.
@@ -359,7 +352,8 @@ endef
 # Run the service comparison with random pairs of faults.
 define soak_pairs
 	$(Q)$(build) $(needs_cluster)
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/integration/service/service.sh pairs 20
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_SEED=$(SEED) \
+		tests/integration/service/service.sh pairs 20
 endef
 
 # Run the service comparison with random sequences of planned work.

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # The long test suites, which do not fit into the hour of .ci/run. Each has a runner of its own,
-# because many depend on timing. "make lint LINT=workflow" checks this file with actionlint.
+# because many depend on timing. All seeds are fixed, so that a commit gets the same tests every week.
+# "make lint LINT=workflow" checks this file with actionlint.
 name: Weekly
 
 on:
@@ -31,15 +32,15 @@ jobs:
           - soak SOAK=sim
           - soak SOAK=memory
           - soak SOAK=cman
-          - soak SOAK=pairs
-          - soak SOAK=planned
+          - soak SOAK=pairs SEED=1
+          - soak SOAK=planned SEED=1
           - soak SOAK=reproducible
           - soak SOAK=sbuild
           - soak SOAK=debian12
           - soak SOAK=tasks
-          - soak SOAK=days
-          - soak SOAK=random SECONDS=1800
-          - fuzz
+          - soak SOAK=days SEED=1
+          - soak SOAK=random SECONDS=1800 SEED=1
+          - fuzz SEED=1
     env:
       # A test program that skips itself entirely is a failure.
       TESTS_STRICT: 1

@@ -20,14 +20,14 @@ TARGET ?= $(fuzz_targets)
 .PHONY: fuzz
 fuzz:
 	$(Q)$(build) tests FUZZ=1
-	$(Q)tests/fuzz/fuzz.sh run $(SECONDS) $(TARGET)
+	$(Q)FUZZ_SEED=$(SEED) tests/fuzz/fuzz.sh run $(SECONDS) $(TARGET)
 # Check that no uninitialized byte is written to the quorum disk. This runs some fuzz targets under
 # clang's MemorySanitizer, and the unit tests of the disk format and the engine under valgrind.
 memory_programs := $(filter $T/unit/format/% $T/unit/engine/%,$(unit_programs))
 define lint_memory
 	$(Q)$(build) $(memory_programs)
 	$(Q)$(build) tests FUZZ=1 MEMORY=1
-	$(Q)FUZZ_BUILD=$(CURDIR)/build/fuzz-memory tests/fuzz/fuzz.sh run 10 $(memory_targets)
+	$(Q)FUZZ_SEED=1 FUZZ_BUILD=$(CURDIR)/build/fuzz-memory tests/fuzz/fuzz.sh run 10 $(memory_targets)
 	$(Q)for p in $(memory_programs); do \
 		valgrind -q --error-exitcode=9 --leak-check=full $$p >$B/memory.out 2>&1 || { tail -n 40 $B/memory.out; exit 1; }; \
 		echo "ok    valgrind $${p##*/}"; done

@@ -3,7 +3,7 @@
 # Run the fuzz targets. Used by `make fuzz` and smoke.sh.
 #
 #   tests/fuzz/fuzz.sh run SECONDS TARGET...
-#	Fuzz the targets one after the other, each for SECONDS.
+#	Fuzz the targets one after the other, each for SECONDS, with the seed $FUZZ_SEED or a random one.
 #   tests/fuzz/fuzz.sh corpus TARGET...
 #	Replace tests/fuzz/corpus/TARGET with a minimal set of inputs that covers as much code as
 #	all the inputs found so far.
@@ -61,7 +61,7 @@ main() {
 		[ -x "$FUZZ_BUILD/$target" ] || { echo "fuzz: no target $target" >&2; return 2; }
 		if [ "$what" = corpus ]; then
 			target_corpus "$target" || rc=1
-		elif target_run "$seconds" "$target" "$FUZZ_BUILD/run.$target.log"; then
+		elif target_run "$seconds" "$target" "$FUZZ_BUILD/run.$target.log" "-seed=${FUZZ_SEED:-0}"; then
 			echo "ok    $target: $(target_count "$FUZZ_BUILD/run.$target.log") inputs in $seconds s"
 		else
 			rc=1

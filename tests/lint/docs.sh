@@ -367,6 +367,9 @@ grep -vxFf "$dir/tests" "$dir/cited" | none property_list_cites_tests_that_exist
 sed -n '/^\.Sh PROPERTIES/,/^\.Sh /s/^\.It //p' man/qdisk-safety.7 >"$dir/man"
 sed -n 's/^Property: //p' tests/sim/properties.txt >"$dir/listed"
 same properties_in_qdisk_safety_7_have_tests man "$dir/man" properties.txt "$dir/listed"
+sed -n '/^\.Sh EXCEPTIONS/,/^\.Sh /s/^\.It //p' man/qdisk-safety.7 >"$dir/man"
+sed -n 's/^\sX(\(.*\)).*/\1/p' tests/sim/exceptions.h | tr _ - >"$dir/listed"
+same exceptions_of_the_simulator_are_in_qdisk_safety_7 man "$dir/man" exceptions.h "$dir/listed"
 
 # ---- The index in qdiskd/README ----
 

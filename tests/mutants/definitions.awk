@@ -37,7 +37,7 @@ function change(file, old, new,	text, at) {
 
 # Apply the mutants in the field "With", and then this one. Return an error message, or "".
 function apply(name,	others, count, i, error) {
-	if (!changes[name])
+	if (!changes[name] && with[name] == "")
 		return name " is not defined, or changes nothing"
 	count = split(with[name], others, " ")
 	for (i = 1; i <= count && error == ""; i++)

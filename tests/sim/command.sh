@@ -61,7 +61,7 @@ printed_command_reproduces_the_violation() {
 }
 
 # fresh_run FILE OPTION...: each seed ends after one simulated millisecond, so that chance does not
-# decide the result. "make soak" runs fresh seeds in full.
+# decide the result.
 fresh_run() {
 	timeout 60 "$SIM" --seeds fresh --seconds 1 --until 0.001 "${@:2}" >"$1" 2>&1 && return
 	echo "# the simulator exited with status $?"
@@ -75,11 +75,37 @@ fresh_seeds_differ_and_end_in_time() {
 		[ "$(grep '^seeds from' "$out/one")" != "$(grep '^seeds from' "$out/two")" ]
 }
 
+refused_exception_fails_in_each_run_that_has_needed_it() {
+	local runs
+	runs=$("$SIM" --seeds 1-60 --kind pause | awk '$3 == "stalled-node" { print $4 }')
+	"$SIM" --seeds 1-60 --kind pause --keep-going --refuse stalled-node | grep -qx "$runs violations"
+}
+
+# soak_accepts FILE LINE...: judge this output of the simulator by a soak.txt with these lines.
+soak_accepts() { awk -v campaign=x -f tests/sim/soak.awk <(printf '%s\n' '' "${@:2}") "$1" >/dev/null; }
+
+soak_accepts_only_the_listed_violations() {
+	local line='seed x 1 encoding-round-trip a defect'
+	"$SIM" --seeds 1 --kind calm --keep-going >"$out/one"
+	"$SIM" --seeds 1 --kind calm --keep-going --defect bytes >"$out/two"
+	soak_accepts "$out/one" && soak_accepts "$out/two" "$line" || return
+	! soak_accepts "$out/two" "${line/1/2}" && ! soak_accepts "$out/two" "${line/x/y}" &&
+		! soak_accepts "$out/one" "$line" && ! soak_accepts /dev/null
+}
+
+soak_limits_each_exception() {
+	local lines
+	"$SIM" --seeds 1-100 --kind real --keep-going >"$out/one"
+	mapfile -t lines < <(awk '$1 == "exception" { print "usual", $2, $3, "x=" $4 }' "$out/one")
+	soak_accepts "$out/one" "${lines[@]}" && ! soak_accepts "$out/one" "${lines[@]:1}" &&
+		! soak_accepts "$out/one" "${lines[@]/%=*/=1}"
+}
+
 invalid_simulator_options_are_rejected() {
 	local words
 	for words in '' '--seeds x' '--seeds 5-4' '--seeds 1 --kind none' '--seeds 1 --nodes 1' '--seeds 1 --jobs 0' \
 		'--seeds 1 --plan 3:nothing#1' '--seeds 1 --plan 3:split' '--seeds 1 --plan none' '--seeds 1 --until 0' \
-		'--seeds 1 --without air' '--scenario no_such_scenario'; do
+		'--seeds 1 --without air' '--seeds 1 --refuse nothing' '--scenario no_such_scenario'; do
 		# shellcheck disable=SC2086	# lists of words
 		"$SIM" $words >/dev/null 2>&1
 		[ $? = 2 ] || { echo "# not refused: $words"; return 1; }
@@ -87,7 +113,8 @@ invalid_simulator_options_are_rejected() {
 }
 
 for name in seed_gives_the_same_run_in_every_process parallel_workers_give_the_same_results_as_one lowest_failing_seed_is_reported \
-	printed_command_reproduces_the_violation fresh_seeds_differ_and_end_in_time invalid_simulator_options_are_rejected; do
+	printed_command_reproduces_the_violation fresh_seeds_differ_and_end_in_time invalid_simulator_options_are_rejected \
+	refused_exception_fails_in_each_run_that_has_needed_it soak_accepts_only_the_listed_violations soak_limits_each_exception; do
 	$name
 	result $? "$name"
 done

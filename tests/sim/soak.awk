@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: BSD-3-Clause
+# Compares the output of "sim --keep-going" with soak.txt, which is the first file. The variable
+# `campaign` names the campaign. Prints TAP diagnostics, and exits with 1 if the campaign has failed.
+
+function fail(reason) {
+	print "# FAILED: " reason
+	failed = 1
+}
+
+NR == FNR {
+	if ($1 == "seed" && $2 == campaign)
+		known[$3 " " $4 ":"] = 1
+	for (i = 4; $1 == "usual" && i <= NF; i++) {
+		if (split($i, item, "=") == 2 && item[1] == campaign)
+			limit[$2, $3] = 2 * item[2] + 5
+	}
+	next
+}
+
+# The next line is the command that repeats the run.
+$1 == "VIOLATION" {
+	violation = $0
+	property = $2
+	getline
+	if (($3 " " property) in known)
+		delete known[$3 " " property]
+	else
+		fail(violation "; again by: " $0)
+}
+
+$1 == "exception" {
+	print "# " $0
+	if ($4 > limit[$2, $3] + 0)
+		fail("soak.txt allows that exception in " (limit[$2, $3] + 0) " runs")
+}
+
+/^a worker died/ { fail($0) }
+
+$2 == "seeds," {
+	print "# " $0
+	finished = 1
+}
+
+END {
+	if (!finished)
+		fail("the simulator has not finished")
+	for (line in known)
+		fail("seed " line " was not found; if it is gone, remove its line from soak.txt")
+	exit failed
+}
