@@ -267,6 +267,7 @@ void sim_pacemakers_step(struct sim_world *w)
 		for_each_node (id, p->pending)
 			operation_step(w, n, id);
 	}
+	w->pacemakers_run = true;
 	sim_push(w, w->now + w->interval_us, SIM_EV_PACEMAKER, 0, 0, 0);
 }
 
@@ -324,6 +325,9 @@ void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n)
 	struct qd_probe probe = { .id = n->d.engine.state.partition.probe_id,
 				  .device_answered_id = n->d.engine.probe.device_answered_id };
 
+	/* A scenario may start Pacemaker at any time. */
+	if (!w->pacemakers_run)
+		sim_pacemakers_step(w);
 	if (probe.id != n->d.engine.probe.id)
 		n->pacemaker.has_failed = n->pacemaker.has_fenced = false;
 	probe.results = probe_results(w, n);

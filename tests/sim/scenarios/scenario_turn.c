@@ -19,7 +19,6 @@ static void cluster_start(struct sim_world *w, uint32_t nodes, bool freezes, uin
 		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
 							       .freezes = freezes,
 							       .operation_ms = operation_ms };
-	sim_pacemakers_step(w);
 }
 
 static bool node_1_fences(struct sim_world *w)
