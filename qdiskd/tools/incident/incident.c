@@ -215,6 +215,13 @@ static bool awaits_its_cause(const struct grouping *g, const struct timeline_eve
 	       timeline_event_start_ms(e) <= i->from_ms + SAME_CAUSE_MS;
 }
 
+/* Return the silence that ends the newest incident. Between two turns at fencing, no node has quorum, and
+ * the master may wait two minutes for a fence agent. */
+static uint64_t gap_ms(const struct grouping *g)
+{
+	return g->health.running && !g->health.quorate ? 2 * INCIDENT_GAP_MS : INCIDENT_GAP_MS;
+}
+
 static bool continues_incident(const struct grouping *g, const struct timeline_event *e)
 {
 	if (!g->count)
@@ -223,7 +230,7 @@ static bool continues_incident(const struct grouping *g, const struct timeline_e
 		return true;
 	if (is_new_fault(g, e) || is_further_loss(g, e))
 		return false;
-	if (timeline_event_start_ms(e) < g->list[g->count - 1].to_ms + INCIDENT_GAP_MS)
+	if (timeline_event_start_ms(e) < g->list[g->count - 1].to_ms + gap_ms(g))
 		return true;
 
 	/* However late they come, these events end what the incident began. */

@@ -447,7 +447,10 @@ fault_one_way_with_udpu() {
 
 # The nodes cannot reach each other. The node may read the BMCs, but may not switch the power.
 # shellcheck disable=SC2016	# expanded inside the node
-prepare_read_only_bmc() { program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'; }
+prepare_read_only_bmc() {
+	program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'
+	LIMIT_S=210	# after a timeout, the turn passes a minute later
+}
 fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 
 # Each call of the agent takes longer than corosync needs to form a membership, so only the ping of

@@ -356,6 +356,17 @@ TEST(fencing_is_not_mentioned_without_a_record, pair)
 	lacks(text, "enc");
 }
 
+TEST(turn_that_passes_after_two_minutes_belongs_to_its_partition, pair)
+{
+	membership(100, 1, 1, true);
+	membership(100, 2, 2, false);
+	membership(110, 1, 1, false);
+	membership(232, 2, 2, true);
+	put(242, 2, "vote-lost", 2);
+	membership(242, 2, 2, false);
+	assert_causes(3, "partition");
+}
+
 TEST(partition_is_recognized_despite_an_incomplete_log, pair)
 {
 	membership(100, 1, 1, true);
