@@ -42,6 +42,13 @@ simulator_finding() {
 	fi
 }
 
+# The kind "real" has rare violations of its own, which must not count as a kill.
+seed_fails_without_the_mutant() {
+	local command
+	read -ra command < <(grep -A1 '^hash' "$dir/log" | grep -e '--kind real') || return 1
+	! "$BUILD/tests/sim" "${command[@]:1}" --keep-going >&2
+}
+
 kill_by_simulator() {
 	local scenario=${fields[$name Scenario]:-} arguments=${fields[$name Seeds]:-} expected found word seeds
 	local objects libraries=("$BUILD/libqdisk.a" -lz -lm)
@@ -54,6 +61,7 @@ kill_by_simulator() {
 	timeout 300 "$dir/sim" $arguments --no-shrink --expect "${expected// /,}" >&2
 	found=$(simulator_finding $? | xargs)
 	seeds=$(sed -n 's/^\([0-9]*\) seeds, .*/ after \1 seeds/p' "$dir/log")
+	! seed_fails_without_the_mutant || { echo "needs other seeds: one fails without the mutant"; return; }
 	for word in $expected; do
 		[[ " $found " != *" $word "* ]] || { echo "killed by $word$seeds"; return; }
 	done

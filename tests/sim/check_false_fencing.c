@@ -5,9 +5,11 @@
  * too, as is no-unrequested-reset. */
 #include "sim.h"
 
-/* A path_timeout of 0 is the default if interval or tko is set explicitly. */
+/* A path_timeout of 0 is the default if interval or tko is set explicitly. After add-disk, it would be a bug. */
 static bool any_path_timeout_zero(const struct sim_world *w)
 {
+	if (w->setup.kind == SIM_REAL && !w->setup.explicit_timings)
+		return false;
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		if (w->node[i].d.params.path_timeout_ms == 0)
 			return true;
@@ -264,8 +266,9 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	if (in_maintenance(w, by) && !by->d.engine.state.peer[victim->id - 1].fenced)
 		sim_fail_unless(w, exceptions, "no-false-fencing", victim->id,
 				"is given up in maintenance");
-	exceptions |= EXCEPTION(path_timeout, w->now - heartbeat + 4 * w->interval_us >=
-						      1000 * p->path_timeout_ms);
+	exceptions |= EXCEPTION(path_timeout,
+				p->path_timeout_ms && w->now - heartbeat + 4 * w->interval_us >=
+							      1000 * p->path_timeout_ms);
 	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
 	if (w->now - last_alive >= least) {
 		if (by)

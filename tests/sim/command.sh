@@ -98,7 +98,7 @@ soak_limits_each_exception() {
 	"$SIM" --seeds 1-100 --kind real --keep-going >"$out/one"
 	mapfile -t lines < <(awk '$1 == "exception" { print "usual", $2, $3, "x=" $4 }' "$out/one")
 	soak_accepts "$out/one" "${lines[@]}" && ! soak_accepts "$out/one" "${lines[@]:1}" &&
-		! soak_accepts "$out/one" "${lines[@]/%=*/=1}"
+		! soak_accepts "$out/one" "${lines[@]/%=*/=1}" && ! soak_accepts "$out/one" "${lines[@]/%=*/=99}"
 }
 
 invalid_simulator_options_are_rejected() {

@@ -86,6 +86,8 @@ void sim_daemon_stop(struct sim_world *w, struct sim_node *n);
 void sim_daemon_pause(struct sim_world *w, struct sim_node *n);
 void sim_daemon_resume(struct sim_world *w, struct sim_node *n);
 void sim_freeze(struct sim_world *w, struct sim_node *n);
+/** The machine or its daemon has been stalled for vote_lifetime. */
+void sim_stall_expires(struct sim_world *w, struct sim_node *n);
 void sim_thaw(struct sim_world *w, struct sim_node *n);
 /* Hold back an event for a paused daemon until the daemon resumes. */
 void sim_park(struct sim_node *n, const struct sim_event *event);

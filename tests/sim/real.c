@@ -66,7 +66,8 @@ static void hardware_draw(struct sim_setup *s, struct sim_rng *rng)
 {
 	const uint32_t slowest_ms = sim_rng_chance(rng, 500) ? 10000 : 30000;
 
-	s->fence_min_ms = s->fence_max_ms = (uint32_t)sim_rng_range(rng, 2000, slowest_ms);
+	s->fence_max_ms = (uint32_t)sim_rng_range(rng, 2000, slowest_ms);
+	s->fence_min_ms = (2000 + s->fence_max_ms) / 2;
 	s->agent_retry_ms = (uint32_t)sim_rng_range(rng, 3000, 40000);
 	s->gateway_answers = sim_rng_chance(rng, 600) || s->heuristics;
 	s->gateway_in_group_0 = sim_rng_chance(rng, 800);
@@ -120,12 +121,12 @@ void sim_real_begin(struct sim_world *w)
 		w->node[i].want = params_of(w->setup.nodes, guide, w->node[i].id);
 		if (heeds && w->setup.fence_max_ms > w->node[i].want.fence_delay_ms)
 			w->node[i].want.fence_delay_ms = advised_ms;
-		w->node[i].pacemaker =
-			(struct sim_pacemaker){ .runs = true,
-						.freezes = w->setup.nodes == 2,
-						.serial = serial,
-						.uses_fence_qdisk = guide,
-						.operation_ms = w->setup.fence_max_ms };
+		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
+							       .freezes = w->setup.nodes == 2,
+							       .serial = serial,
+							       .uses_fence_qdisk = guide };
+		w->node[i].pacemaker.operation_ms =
+			(uint32_t)sim_plan_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
 	}
 	sim_pacemakers_step(w);
 }

@@ -12,7 +12,7 @@ NR == FNR {
 		known[$3 " " $4 ":"] = 1
 	for (i = 4; $1 == "usual" && i <= NF; i++) {
 		if (split($i, item, "=") == 2 && item[1] == campaign)
-			limit[$2, $3] = 2 * item[2] + 5
+			usual[$2 " " $3] = item[2]
 	}
 	next
 }
@@ -30,8 +30,10 @@ $1 == "VIOLATION" {
 
 $1 == "exception" {
 	print "# " $0
-	if ($4 > limit[$2, $3] + 0)
-		fail("soak.txt allows that exception in " (limit[$2, $3] + 0) " runs")
+	name = $2 " " $3
+	runs[name] = $4
+	if (!(name in usual))
+		fail("soak.txt does not list that exception for this campaign")
 }
 
 /^a worker died/ { fail($0) }
@@ -44,6 +46,10 @@ $2 == "seeds," {
 END {
 	if (!finished)
 		fail("the simulator has not finished")
+	for (name in usual) {
+		if (runs[name] > 2 * usual[name] + 5 || usual[name] > 2 * runs[name] + 5)
+			fail(name " was needed in " (runs[name] + 0) " runs instead of " usual[name])
+	}
 	for (line in known)
 		fail("seed " line " was not found; if it is gone, remove its line from soak.txt")
 	exit failed

@@ -360,10 +360,10 @@ TEST(turn_that_passes_after_two_minutes_belongs_to_its_partition, pair)
 {
 	membership(100, 1, 1, true);
 	membership(100, 2, 2, false);
-	membership(110, 1, 1, false);
+	state[0].flags = QD_EVENT_CONNECTED;
+	put(110, 1, "quorum-lost", 1);
 	membership(232, 2, 2, true);
 	put(242, 2, "vote-lost", 2);
-	membership(242, 2, 2, false);
 	assert_causes(3, "partition");
 }
 
