@@ -100,7 +100,7 @@ static void two_way_split(struct sim_world *w, struct sim_node *n)
 static uint64_t switch_stops(struct sim_world *w, bool hangs)
 {
 	const uint64_t split = 1000 * ((uint64_t)w->setup.token_ms + w->setup.consensus_ms);
-	const uint64_t longest = sim_rng_chance(&w->plan, 60) ? 600 * SECOND : 30 * SECOND;
+	const uint64_t longest = sim_rng_chance(&w->plan, 60) ? 600 * SECOND : 4 * split;
 	const uint64_t booted_at = w->now + split + sim_plan_random(w, 0, longest);
 	const uint64_t latest = sim_rng_chance(&w->plan, 500) ? split * 2 / 3 : 0;
 
@@ -123,8 +123,8 @@ static void switch_restart(struct sim_world *w, struct sim_node *n)
 	(void)n;
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		port_changes_at(w, &w->node[i], forwards_at, 0);
-	w->goal.all_survive =
-		w->goal.single_fault && w->setup.devices_in_group_0 && !w->setup.disk_in_group_0;
+	w->goal.all_survive = w->goal.single_fault && w->setup.devices_in_group_0 &&
+			      w->setup.gateway_in_group_0 && !w->setup.disk_in_group_0;
 }
 
 /* Let all ports forward for a moment, at some time before they return for good. */

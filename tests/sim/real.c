@@ -70,8 +70,8 @@ static void hardware_draw(struct sim_setup *s, struct sim_rng *rng)
 	s->fence_min_ms = (2000 + s->fence_max_ms) / 2;
 	s->agent_retry_ms = (uint32_t)sim_rng_range(rng, 3000, 40000);
 	s->gateway_answers = sim_rng_chance(rng, 600) || s->heuristics;
-	s->gateway_in_group_0 = sim_rng_chance(rng, 800);
-	s->devices_in_group_0 = sim_rng_chance(rng, 750) && s->gateway_in_group_0;
+	s->gateway_in_group_0 = sim_rng_chance(rng, 700);
+	s->devices_in_group_0 = sim_rng_chance(rng, 650);
 	s->disk_in_group_0 = sim_rng_chance(rng, 200);
 }
 
