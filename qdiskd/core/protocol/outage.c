@@ -86,8 +86,12 @@ bool outage_votes(const struct qd_state *s, uint64_t now_ms)
 bool outage_bars_partition(const struct qd_state *s, qd_mask members)
 {
 	const qd_mask running = s->up | qd_bit(s->params.node_id);
+	bool flagged = qd_outage_mode_possible(s);
 
-	return qd_outage_mode_possible(s) && is_majority(s, running & ~members);
+	/* This node may have cleared its own flag before its partition became a majority. */
+	for_each_node (id, is_majority(s, s->cs.members) ? s->cs.members & s->up & peers(s) : 0)
+		flagged |= (peer_of(s, id)->block.ext.flags & QD_EXT_OUTAGE_MODE) != 0;
+	return flagged && is_majority(s, running & ~members);
 }
 
 /* ---- Fencing ---- */

@@ -3,7 +3,7 @@
 # larger_clusters.sh: what no-quorum-policy means for three or more nodes. healthy.inc describes the
 # clusters. Each scenario has its own.
 #
-# Environment: PARTS  some of "last_man" and "forgotten" (default: both)
+# Environment: PARTS  some of "last_man", "forgotten" and "ports" (default: all)
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/../fencing/healthy.inc"
 # shellcheck source=tests/integration/service/watch.inc
@@ -102,7 +102,37 @@ part_forgotten() {
 	done
 }
 
+# ---- Ports that return one by one ----
+
+# The port of the node that has the first turn in the election stays dead. Two nodes merge, and give up
+# outage mode. The third joins them before it has read that, which a short pause of its qdiskd ensures.
+majority_elects_a_master_although_only_one_member_has_outage_mode() {
+	local n dead first second third
+	rig_split 1 2 3 4
+	for n in $(all_nodes); do await 60 node_blocked "$n" "$n"; done
+	await 30 status_is 1 '.master // 0' 0
+	dead=$(sed -n 's/.*in favor of node n\(.\), whose.*/\1/p' "$RIG_ST/n1/qdiskd.out" | tail -n 1)
+	dead=${dead:-1}
+	read -r first second third <<< "$(others "$dead")"
+	bmc_remove "$dead"
+	qdiskd_freeze "$third"
+	rig_split "$first $second" "$third" "$dead"
+	await 30 node_blocked "$first" "$first,$second"
+	nap 0.6
+	rig_split "$first $second $third" "$dead"
+	await 30 has_three_members "$third"
+	qdiskd_thaw "$third"
+	await 90 nodes_quorate "$first,$second,$third"
+}
+has_three_members() { [ "$(node_exec "$1" corosync-cmapctl runtime.members | grep -c 'status.*joined')" = 3 ]; }
+
+part_ports() {
+	long_or_skip majority_elects_a_master_although_only_one_member_has_outage_mode || return 0
+	cluster_replace add 4 1
+	scenario majority_elects_a_master_although_only_one_member_has_outage_mode
+}
+
 scenario_reset() { :; }
 
-for part in ${PARTS:-last_man forgotten}; do "part_$part"; done
+for part in ${PARTS:-last_man forgotten ports}; do "part_$part"; done
 tap_done
