@@ -104,15 +104,18 @@ part_forgotten() {
 
 # ---- Ports that return one by one ----
 
-# The port of the node that has the first turn in the election stays dead. Two nodes merge, and give up
+# The writes of its peers are slow, so n1 takes them for one partition and names a successor.
+# The port of that successor stays dead. Two nodes merge, and give up
 # outage mode. The third joins them before it has read that, which a short pause of its qdiskd ensures.
 majority_elects_a_master_although_only_one_member_has_outage_mode() {
 	local n dead first second third
+	lun_path 2,3,4 delay=150 w
 	rig_split 1 2 3 4
 	for n in $(all_nodes); do await 60 node_blocked "$n" "$n"; done
 	await 30 status_is 1 '.master // 0' 0
 	dead=$(sed -n 's/.*in favor of node n\(.\), whose.*/\1/p' "$RIG_ST/n1/qdiskd.out" | tail -n 1)
-	dead=${dead:-1}
+	[ -n "$dead" ]
+	lun_path 2,3,4 ok
 	read -r first second third <<< "$(others "$dead")"
 	bmc_remove "$dead"
 	qdiskd_freeze "$third"
@@ -128,7 +131,7 @@ has_three_members() { [ "$(node_exec "$1" corosync-cmapctl runtime.members | gre
 
 part_ports() {
 	long_or_skip majority_elects_a_master_although_only_one_member_has_outage_mode || return 0
-	cluster_replace add 4 1
+	LUN=faulty cluster_replace add 4 1
 	scenario majority_elects_a_master_although_only_one_member_has_outage_mode
 }
 
