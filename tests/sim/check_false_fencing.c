@@ -265,7 +265,7 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	/* A new master still publishes the eviction of a node that it has fenced as a bidder. */
 	if (in_maintenance(w, by) && !by->d.engine.state.peer[victim->id - 1].fenced)
 		sim_fail_unless(w, exceptions, "no-false-fencing", victim->id,
-				"is given up in maintenance");
+				"is evicted or fenced during a maintenance window");
 	exceptions |= EXCEPTION(path_timeout,
 				p->path_timeout_ms && w->now - heartbeat + 4 * w->interval_us >=
 							      1000 * p->path_timeout_ms);

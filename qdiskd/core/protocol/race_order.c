@@ -13,7 +13,10 @@
  * the owner may begin, and the other allows for the nodes noticing the separation at different times.
  *
  * A node that has watched its peer fall silent on the disk needs no round, so that an ordinary failover
- * is never delayed. Its peer stays out of its way instead. See qdisk-protocol(7), "Outage mode". */
+ * is never delayed. Its peer stays out of its way instead.
+ *
+ * A larger cluster has no rounds: a minority lets a silent majority fence first.
+ * See qdisk-protocol(7), "Outage mode". */
 #include "internal.h"
 
 /* Return when round 0 begins. */
