@@ -545,10 +545,11 @@ SCENARIO(late_probe_results_do_not_interrupt_a_turn)
 	w->node[0].pacemaker.network = w->node[1].pacemaker.network = 0;
 	network_fails(w, "ab");
 	for (uint32_t i = 0; i < 2; i++)
-		w->node[i].d.engine.probe.results |= QD_EXT_NO_CARRIER;
-	sim_stage_wait(w, 2000);
+		w->node[i].pacemaker.network = QD_EXT_NO_CARRIER;
+	sim_stage_wait(w, QD_PROBE_PERIOD_MS + 2000);
 	w->node[1].group = 0;
-	sim_stage_wait(w, 50000);
+	w->node[1].pacemaker.network = 0;
+	sim_stage_wait(w, 45000);
 	EXPECT(!w->node[1].co.reported_quorate, "node 2 has a turn beside a pending operation");
 }
 
