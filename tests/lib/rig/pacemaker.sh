@@ -137,9 +137,7 @@ pacemaker_stop() {
 # pacemaker_signal NODE SIGNAL: send the signal to all Pacemaker daemons. STOP makes them hang.
 pacemaker_signal() {
 	mark "n$1 pacemaker SIG$2"
-	# shellcheck disable=SC2016	# for the shell in the node
-	node_exec "$1" sh -c 'kill -$1 $(pidof pacemakerd pacemaker-based pacemaker-controld pacemaker-schedulerd \
-		pacemaker-attrd pacemaker-fenced pacemaker-execd)' sh "$2"
+	node_exec "$1" pkill "-$2" '^pacemaker[d-]'
 }
 
 # --- querying Pacemaker
