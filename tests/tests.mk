@@ -124,10 +124,11 @@ lanes := -j 5
 # Unless V=1, `check` and `check-all` print one line per program.
 quiet := $(if $(Q),-q)
 # The test runner, with the paths of the programs and helpers that the shell tests use.
-run := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
-	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe LIBCMAN_DIR=$(CURDIR)/$B \
+run_environment := CMAN_TOOL=$(CURDIR)/$B/cman_tool CMAN_TOOL_PROBE=$(CURDIR)/$T/cluster/cman_tool_probe \
+	BARE_CLIENT=$(CURDIR)/$T/cluster/model_probe FENCE_NODE=$(CURDIR)/$B/fence_node LIBCMAN_DIR=$(CURDIR)/$B \
 	MKQDISK=$(CURDIR)/$B/mkqdisk LUN_TOOL=$(CURDIR)/$T/device/lun_tool \
-	FAKEDOG=$(CURDIR)/$T/rig/fakedog RIG_BUILD=$(CURDIR)/$B BUILD=$(CURDIR)/$B QDISK_LIBEXECDIR=$(CURDIR)/$B FUZZ_TARGETS="$(fuzz_targets)" tests/lib/tools/run
+	FAKEDOG=$(CURDIR)/$T/rig/fakedog RIG_BUILD=$(CURDIR)/$B BUILD=$(CURDIR)/$B QDISK_LIBEXECDIR=$(CURDIR)/$B FUZZ_TARGETS="$(fuzz_targets)"
+run := $(run_environment) tests/lib/tools/run
 
 # Build all test programs. With FUZZ=1, fuzz.mk builds the fuzz targets instead.
 .PHONY: tests
@@ -320,7 +321,9 @@ define soak_cman_sanitized
 	$(Q)$(build) $B/cman_tool $B/fence_node $B/ccs_config_validate $B/qdisk-readconf $(cluster_programs:%=$T/cluster/%)
 	$(Q)$(as_root) $(run) tests/integration/device/ccs_config_validate.sh
 	$(Q)$(as_root) LIBCMAN_FROM=$(CURDIR)/$B LIBCMAN_CLIENT=$(CURDIR)/$T/cluster/libcman_client \
-		$(subst RIG_BUILD=$(CURDIR)/$B,RIG_BUILD=$(LIBCMAN_BESIDE),$(run)) $(filter-out %_abi.sh %_old.sh,$(check_cman))
+		CC='$(CC) -fsanitize=$(SANITIZE)' $(run_environment) \
+		RIG_BUILD=$(LIBCMAN_BESIDE) QDISK_LIBEXECDIR=$(LIBCMAN_BESIDE) \
+		tests/lib/tools/run $(filter-out %_abi.sh %_old.sh,$(check_cman))
 endef
 
 # Inject random faults on real corosync for SECONDS seconds. To replay a run, set SEED, CAMPAIGN and
