@@ -102,12 +102,13 @@ power_cut_of_both() {
 	machine_on 1 && machine_on 2
 }
 kill_daemon() { machine 2 systemctl kill -s KILL qdiskd; }
+evictions() { machine 1 journalctl -u qdiskd | grep -c 'Writing eviction notice'; }
 # The node would reset itself, or be evicted, if its daemon were not replaced in time.
 daemon_hangs() {
-	local pid boot
-	pid=$(machine 2 systemctl show -P MainPID qdiskd) boot=$(cat "$M/n2/boot")
+	local pid boot before
+	pid=$(machine 2 systemctl show -P MainPID qdiskd) boot=$(cat "$M/n2/boot") before=$(evictions)
 	machine 2 kill -STOP "$pid" && await machine 2 test ! -e "/proc/$pid" && await by_the_disk &&
-		[ "$(cat "$M/n2/boot")" = "$boot" ] && ! machine 1 journalctl -u qdiskd --since -1min | grep 'eviction'
+		[ "$(cat "$M/n2/boot")" = "$boot" ] && [ "$(evictions)" = "$before" ]
 }
 format_refused() {
 	local n held=0
