@@ -33,9 +33,13 @@ is_sequence() {
 result() { grep -sx finished "$results/$2.$1.log"; }	# KIND SEQUENCE
 harm() { sed -n 's/^harm /step /p' "$results/$2.$1.log" | sort; }
 
+# A restart is less harmful than an outage. The last of three nodes, for example, has a service to
+# restart only because of the disk.
+tolerated_harm() { harm "$(control_of "$1")" "$2" | sed '/service down$/ { p; s/down$/stopped/; }' | sort; }
+
 is_no_worse() {	# KIND SEQUENCE
 	both_have_results "$1" "$2" || return 1
-	! comm -23 <(harm "$1" "$2") <(harm "$(control_of "$1")" "$2") |
+	! comm -23 <(harm "$1" "$2") <(tolerated_harm "$1" "$2") |
 		sed 's/^/# only with the disk: /' | grep .
 }
 
