@@ -435,8 +435,8 @@ static void race_is_called_off(void)
 
 CASE(race_ends_when_the_peer_returns, race_is_called_off, is(m.fences, 0), never_fences())
 CASE(answer_from_an_earlier_race_does_not_count, race_is_called_off, ticks_without_disk(1),
-     is_alone(), reset_record(), ticks_without_disk(LONG), is(m.logged[QD_LOGMSG_OUTAGE_RACE], 0),
-     is(m.fences, 0))
+     is_alone(), is(m.fences, 0), reset_record(), ticks_without_disk(LONG),
+     is(m.logged[QD_LOGMSG_OUTAGE_RACE], 0), is(m.fences, 0))
 CASE(race_begins_again_after_a_failed_attempt, is_fencing,
      fencing_ends(2, m.fenced_incarnation, QD_FENCE_FAILED), fences_in_round(3), is(probes(), 4))
 CASE(race_needs_a_fencer, race, m.in.fencing.fencer = QD_FENCER_STOPPED, never_fences(),
