@@ -145,10 +145,15 @@ step quorum_disk_is_removed page "Removing the quorum disk"
 check two_node_mode_is_restored_by_pcs await two_node
 
 pcs_goes() { crmsh_take_over 1 2 && machine 1 cibadmin --erase --force; }
+# Pacemaker 2.1.5 sometimes keeps a node that pcs has removed.
+disk_is_added_despite_a_removed_node() {
+	on 1 "cibadmin --modify --allow-create --scope nodes --xml-text '<node id=\"3\" uname=\"n3\"/>'" &&
+		page "Adding the quorum disk" && on 1 'qdisk-tool remove-node n3 --yes' && output_has 'n3 has been removed'
+}
 manager=crmsh
 begun=$SECONDS
 step crmsh_takes_over pcs_goes
-step quorum_disk_is_added_by_crmsh page "Adding the quorum disk"
+step quorum_disk_is_added_by_crmsh disk_is_added_despite_a_removed_node
 step quorum_disk_votes_by_crmsh await by_the_disk
 check crmsh_shows_quorum_disk_status on 1 'crm corosync status quorum; crm status'
 service

@@ -53,7 +53,7 @@ cluster_is_set_up() {
 	disk_add
 	node_exec 2 ln -sf /bin/false /usr/sbin/crm	# no command on n2 may get as far as calling it
 	# qdiskd exits by itself when its quorum device has been removed.
-	program_wrap 1 crm 'case $* in *"disable --now qdiskd") exit 0 ;; esac; [ ! -e /run/no-push ] || exit 0'
+	program_wrap 1 crm 'case $* in *"disable --now qdiskd n1 n2") exit 0 ;; esac; [ ! -e /run/no-push ] || exit 0'
 	await 180 service_start_time > /dev/null 2>&1
 	everywhere .vote.state cast
 	policy_is stop
@@ -177,10 +177,14 @@ stopped_node_is_removed() {
 	output_has 'n3 is not online'
 	# A cluster that began as a pair still has the policy that add-disk has saved.
 	node_exec 1 crm_attribute --name qdisk-saved-no-quorum-policy --update default
+	# The first request reaches only the CIB, as it can with Pacemaker 2.1.5 on a busy node.
+	program_wrap 1 crm_node 'case $* in *--remove*) mkdir /run/request-lost 2> /dev/null &&
+		exec cibadmin --delete --xpath "//nodes/node[@id=3]" ;; esac'
 	tool 1 0 remove-node n3 --yes
+	node_exec 1 test -e /run/request-lost
 	policy_is freeze
 	everywhere .corosync.expected_votes 3
-	refute grep -w n3 <(files; node_exec 2 cibadmin --query --scope configuration)
+	refute grep -w n3 <(files; node_exec 2 cibadmin --query --scope configuration; node_exec 1 crm_node --list)
 }
 
 disk_is_removed() {
