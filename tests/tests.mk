@@ -279,6 +279,7 @@ endef
 
 # Check all configurations of the formal models, and all mutants that the lock-step run must kill.
 define soak_model
+	$(Q)$(build) $(needs_unit)
 	$(Q)MODEL_SOAK=1 $(run) $(check_model)
 	$(Q)BUILD=$B tests/mutants/run.sh lockstep.txt
 endef
