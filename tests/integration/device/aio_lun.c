@@ -2,7 +2,9 @@
 /* Test fixture: a loop device that is opened for asynchronous I/O. The header has the interface. */
 #include "aio_lun.h"
 
+#include <linux/fs.h>
 #include <linux/loop.h>
+#include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -56,6 +58,16 @@ static int loop_attach(struct disk *disk, unsigned sector_size)
 	return fd;
 }
 
+/*
+ * udev reads each new device through the page cache, and the kernel refuses RWF_NOWAIT for a write to
+ * a cached page. The lock waits for a probe that is under way, and keeps udev from starting another.
+ */
+static void udev_exclude(int fd)
+{
+	assert_int_equal(flock(fd, LOCK_EX), 0);
+	assert_int_equal(ioctl(fd, BLKFLSBUF, 0), 0);
+}
+
 void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, off_t bytes)
 {
 	memset(disk, 0, sizeof(*disk));
@@ -67,6 +79,7 @@ void loop_disk_create(struct disk *disk, const char *dir, unsigned sector_size, 
 	assert_int_equal(ftruncate(disk->file_fd, bytes), 0);
 	disk->fd = loop_attach(disk, sector_size);
 	assert_true(disk->fd >= 0);
+	udev_exclude(disk->fd);
 	assert_int_equal(aio_open(disk->fd, SLOTS, SLOT, sector_size, &disk->aio), 0);
 	aio_set_label_verified(disk->aio, true);
 }
