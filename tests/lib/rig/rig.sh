@@ -130,6 +130,7 @@ rig_inside() {
 	mkdir -p "$RIG_TOP/build/tests/rig"
 	find "$RIG_BUILD" -maxdepth 1 ! -type d -exec cp -P -t "$RIG_TOP/build" {} +
 	find "$RIG_BIN" -maxdepth 1 ! -type d -exec cp -L -t "$RIG_TOP/build/tests/rig" {} +
+	chmod -R a+rX "$RIG_TOP/build" # whatever the umask of the build, other users run these too
 	RIG_BUILD=$RIG_TOP/build
 	RIG_BIN=$RIG_BUILD/tests/rig
 	[ -z "${RIG_KEEP:-}" ] || trap rig_keep EXIT
