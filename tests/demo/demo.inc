@@ -1,8 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
 # demo.inc: output helpers for the demos, and an error handler that reports where a demo failed.
-# Source it after entering the rig.
-set -eE
+# Source it after rig.sh, and call demo_begin after entering the rig.
+
+# Where a test would skip itself, a demo fails.
+skip_all() {
+	echo "The demo cannot run: $*. Start it through make, which installs what it needs." >&2
+	exit 1
+}
 
 bold='' plain=''
 if [ -t 1 ]; then bold=$'\e[1m' plain=$'\e[0m'; fi
@@ -26,4 +31,15 @@ demo_failed() {
 	scenario_save demo || : # under "set -e", it would stop at the first missing file
 	exit 1
 }
-trap 'demo_failed "$LINENO" "$BASH_COMMAND"' ERR
+
+demo_begin() {
+	set -eE
+	trap 'demo_failed "$LINENO" "$BASH_COMMAND"' ERR
+}
+
+# all_up: succeed if every node has the full score and sees all others as up. Quorum returns sooner
+# after a repair, but qdiskd does not fence a node that has not resumed its work.
+all_up() {
+	local n
+	for n in $(all_nodes); do status_is "$n" 'all(.nodes[], .heuristics[]; .up)' true || return 1; done
+}

@@ -13,6 +13,8 @@
 . "$(dirname "$0")/../integration/cluster/cluster.sh"
 # shellcheck source=tests/demo/nodes.inc
 . "$(dirname "$0")/nodes.inc"
+# shellcheck source=tests/demo/demo.inc
+. "$(dirname "$0")/demo.inc"
 if is_privileged && [ -c /dev/fuse ]; then
 	# shellcheck source=tests/demo/namespaces.inc
 	. "$(dirname "$0")/namespaces.inc"
@@ -20,8 +22,7 @@ else
 	# shellcheck source=tests/demo/loopback.inc
 	. "$(dirname "$0")/loopback.inc"
 fi
-# shellcheck source=tests/demo/demo.inc
-. "$(dirname "$0")/demo.inc"
+demo_begin
 
 stanza="<quorumd $disk_attribute
          interval=\"0.3\" tko=\"10\" votes=\"2\" reboot=\"0\">
@@ -52,6 +53,7 @@ node_joins() {
 	typed "$1" cman_tool join -P > "$RIG_ST/joined" || { cat "$RIG_ST/joined"; return 1; }
 }
 
+cluster_is_whole() { all_up && agree 1 2 3; }
 heuristic_is_down() { status_is "$1" '.heuristics[0].up' false; }
 
 seconds_until() { ms_between "$since" "$1" | awk '{ printf "%.1f", $1 / 1000 }'; }
@@ -76,7 +78,7 @@ say "" "Each node has 1 vote and the disk has 2, so quorum needs 3 of 5. qdiskd 
 
 title "The nodes join"
 for n in 1 2 3; do node_joins $n; done
-await 120 agree 1 2 3
+await 120 cluster_is_whole
 typed 1 cman_tool status
 output_has '^Total votes: 5$'
 
@@ -97,7 +99,7 @@ say "" "The path is repaired, and n3 boots."
 lun_path 3 ok
 node_boot 3
 node_joins 3
-await 120 agree 1 2 3
+await 120 cluster_is_whole
 
 title "The network splits into {n1, n2} and {n3}; only n3 reaches the router"
 rig_split 3 "1 2"
@@ -110,7 +112,7 @@ say "The heuristic fails on n1 and n2, so n3 gets the disk's votes, although it 
 votes
 say "" "Pacemaker would now fence n1 and n2. Here, the network is repaired instead."
 rig_heal
-await 120 agree 1 2 3
+await 120 cluster_is_whole
 
 title "n1 and n2 lose power"
 node_power_cut 1 2

@@ -7,35 +7,38 @@
 . "$(dirname "$0")/../integration/cluster/failover.inc"
 # shellcheck source=tests/lib/rig/faults.sh
 . "$RIG_DIR/faults.sh"
-export RIG_LIMIT=${RIG_LIMIT:-400}
-failover_enter "$@"
 # shellcheck source=tests/demo/demo.inc
 . "$(dirname "$0")/demo.inc"
+failover_enter "$@"
+demo_begin
 
 seconds() { printf '%d.%d' $((($1 + 50) / 1000)) $((($1 + 50) % 1000 / 100)); }
 
 # result NODE FENCED: wait until NODE serves the page and pcmk-FENCED has been fenced exactly once,
 # then print the downtime. FENCED is "" if no node may be fenced.
 result() {
-	local away
+	local away fenced="No node was fenced."
+	[ -z "$2" ] || fenced="pcmk-$2 was fenced once."
 	await 180 page_from "$1"
 	[ -z "$2" ] || await 60 fenced_once "$2" "$since"
 	steadily 1 page_from "$1"
 	away=$(page_downtime_ms "$since")
 	mounts_never_overlap "$since"
-	say "pcmk-$1 serves the page. The downtime was $(seconds "$away") s.$(fencings "$2")"
+	fenced_only "$2"
+	say "pcmk-$1 serves the page. The downtime was $(seconds "$away") s. $fenced"
 	table+=("$(printf '%-44s pcmk-%s   %6s s   %s' "$fault_name" "$1" "$(seconds "$away")" "${2:+pcmk-}${2:-none}")")
 }
-fencings() {
+fenced_only() {
 	local n
 	for n in 1 2; do
 		[ "$(fence_count "$n" "$since")" = "$([ "$n" = "$1" ] && echo 1 || echo 0)" ]
 	done
-	if [ -n "$1" ]; then echo " pcmk-$1 was fenced once."; else echo " No node was fenced."; fi
 }
 
 # case_begin TEXT and case_end enclose one fault. case_end repairs it and restores the cluster.
 case_begin() {
+	await 120 all_up
+	await 120 color_is 2 green
 	fault_name=$1
 	title "$1"
 }

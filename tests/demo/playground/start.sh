@@ -11,11 +11,12 @@
 . "$RIG_DIR/bmc.sh"
 # shellcheck source=tests/integration/service/clusters.inc
 . "$(dirname "$0")/../../integration/service/clusters.inc"
+# shellcheck source=tests/demo/demo.inc
+. "$(dirname "$0")/../demo.inc"
 [ -c /dev/fuse ] || { echo "The playground needs /dev/fuse. Run 'modprobe fuse' as root." >&2; exit 1; }
 RIG_LIMIT=0 # no limit
 cluster_enter "$@"
-# shellcheck source=tests/demo/demo.inc
-. "$(dirname "$0")/../demo.inc"
+demo_begin
 
 here=$(cd "$(dirname "$0")" && pwd)
 TRANSPORT=knet LUN=faulty POWER_WAIT=0
