@@ -42,9 +42,16 @@ wait_for_quorum_ends_with_quorum() {
 	result_is 0 "" ""
 	cluster_restore
 }
+
+# Once cman_tool has connected, it pauses between its queries with poll(NULL, 0, ...).
+tool_is_polling() {
+	local pid
+	pid=$(pgrep -n -f 'cman_tool wait') && grep -qs '^[0-9]* 0x0 0x0 ' "/proc/$pid/syscall" &&
+		grep -qs /dev/shm/qb- "/proc/$pid/maps"
+}
 wait_ends_when_corosync_dies() {
 	tool 1 wait -q -t 30 &
-	nap 0.5
+	await 25 tool_is_polling
 	service_signal corosync 1 KILL
 	wait $!
 	[ "$(cat "$RIG_ST/tool.err")" = "cman_tool: cman_get_node_count failed: Host is down" ]
