@@ -159,9 +159,10 @@ short_tests := tests/integration/service/cable.sh $(short_sim) $(check_promises)
 short_env := ROUNDS=3
 
 ifeq ($(TESTS),)
-  # Run these tests in parallel, because the cluster tests mostly wait.
+  # Run these tests in parallel, because the cluster tests mostly wait. On a single processor, the others
+  # would make them miss their timeouts.
   selected_needs = $(short_programs)
-  selected_run = $(as_root) --if-possible $(short_env) $(run) $(quiet) -j 5 $(short_tests)
+  selected_run = $(as_root) --if-possible $(short_env) $(run) $(quiet) -j $(if $(filter 1,$(cores)),1,5) $(short_tests)
 else
   selected_needs = $(foreach t,$(TESTS),$(if $(suite_$t),$(needs_$t),all $(filter $B/%,$t) $(if $(filter $T/unit/%,$t),,$(helpers) $T/sim)))
   selected_run = $(if $(filter-out $(suites_without_root),$(TESTS)),$(as_root),env) $(run) $(quiet) \
@@ -274,7 +275,7 @@ define whole_soak
 	$(Q)$(submake) soak SOAK=rounds TESTS="$(with_races)"
 	$(call parts,soak,reproducible sbuild)
 	$(Q)$(submake) check-debian13
-	$(call parts,soak,debian12)
+	$(call parts,soak,debian12 installed12 installed13)
 endef
 
 # Check all configurations of the formal models, and all mutants that the lock-step run must kill.
@@ -391,3 +392,11 @@ define soak_sbuild
 endef
 
 soak_debian12 = $(call on_debian,bookworm)
+
+# $(call on_installed,RELEASE,sudo|su): type the README's commands on a virtual machine with this release.
+define on_installed
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(as_root) tests/system/vm/installed.sh $(1) $(2)
+endef
+soak_installed12 = $(call on_installed,bookworm,su)
+soak_installed13 = $(call on_installed,trixie,sudo)

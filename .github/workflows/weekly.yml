@@ -37,6 +37,8 @@ jobs:
           - soak SOAK=reproducible
           - soak SOAK=sbuild
           - soak SOAK=debian12
+          - soak SOAK=installed12
+          - soak SOAK=installed13
           - soak SOAK=tasks
           - soak SOAK=days SEED=1
           - soak SOAK=random SECONDS=1800 SEED=1

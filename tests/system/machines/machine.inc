@@ -22,16 +22,24 @@ root_make() {
 	ln -sf /dev/null "$2/etc/systemd/system/getty.target"
 }
 
-# root_keep RELEASE: cache that root file system in build/machines. Rebuild it if root_make changes.
+# root_keep NAME [FUNCTION]: cache a root file system as build/machines/NAME. The function creates it
+# from NAME and a directory, and is root_make by default. It runs again if its text changes.
 root_keep() {
-	local dir=$PWD/build/machines
+	local dir=$PWD/build/machines make=${2:-root_make}
 	mkdir -p "$dir"
-	declare -f root_make | cmp -s - "$dir/$1.made" || {
+	declare -f "$make" | cmp -s - "$dir/$1.made" || {
 		rm -rf "${dir:?}/$1" "$dir/$1".{new,tools,managers,ansible,kernel,web,sbd}
-		root_make "$1" "$dir/$1.new" > "$dir/$1.log" 2>&1 || { tail "$dir/$1.log" >&2; return 1; }
+		"$make" "$1" "$dir/$1.new" > "$dir/$1.log" 2>&1 || { tail "$dir/$1.log" >&2; return 1; }
 		mv "$dir/$1.new" "$dir/$1"
-		declare -f root_make > "$dir/$1.made"
+		declare -f "$make" > "$dir/$1.made"
 	}
+}
+
+# root_run ROOT SCRIPT: run the script in this root file system, with the host's network.
+root_run() {
+	# shellcheck disable=SC2016	# the inner shell expands it
+	unshare --mount sh -c 'mount -t proc proc "$0/proc" && mount -t devpts devpts "$0/dev/pts" && exec chroot "$0" "$@"' "$1" \
+		env -i PATH=/usr/sbin:/usr/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive sh -ec "$2"
 }
 
 # root_add ROOT NAME PACKAGE...: install more packages in a cached overlay layer on ROOT. Afterward,

@@ -31,13 +31,6 @@ readme() { tar -xOf "$archive" --wildcards --no-wildcards-match-slash '*/README'
 
 # ---- Building and installing ----
 
-# inside ROOT SCRIPT: run the script in this root file system, with the host's network.
-inside() {
-	# shellcheck disable=SC2016	# the inner shell expands it
-	unshare --mount sh -c 'mount -t proc proc "$0/proc" && mount -t devpts devpts "$0/dev/pts" && exec chroot "$0" "$@"' "$1" \
-		env -i PATH=/usr/sbin:/usr/bin LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive sh -ec "$2"
-}
-
 bare_system_is_installed() {
 	[ ! -e "$at/bare" ] || return 0
 	mmdebstrap --variant=apt --dpkgopt=force-unsafe-io --aptopt='APT::Get::Assume-Yes "true"' \
@@ -52,7 +45,7 @@ readme_builds_packages() {
 	[ -e "$at/builder" ] || cp -a "$at/bare" "$at/builder"
 	rm -rf "$at/builder/src" && mkdir "$at/builder/src" && commands=$(readme '(apt-get|make deb)') &&
 		tar -xf "$archive" --strip-components=1 -C "$at/builder/src" || return 1
-	inside "$at/builder" "cd /src; $commands
+	root_run "$at/builder" "cd /src; $commands
 		mkdir -p /packages/build /packages/next; cp -r build/deb /packages/build
 		DEB_BUILD_OPTIONS='nocheck noopt' make deb package_version=$(next_version)
 		cp build/deb/*.deb /packages/next" && mv "$at/builder/packages" "$at"
@@ -64,7 +57,7 @@ next_version() { awk -F '[-.~+]' '{ print $2 "." $3 "." $4 + 1 }' <<<"${archive#
 dependencies_are_downloaded() {
 	rm -rf "$at"/bare/root/{build,next}
 	cp -r "$at"/packages/* "$at/bare/root" &&
-		inside "$at/bare" "cd /root; apt-get update; $(readme 'apt install' | sed '/cman-compat/d; s/$/ --download-only/')"
+		root_run "$at/bare" "cd /root; apt-get update; $(readme 'apt install' | sed '/cman-compat/d; s/$/ --download-only/')"
 }
 
 readme_installs_packages() {
