@@ -338,8 +338,9 @@ static void follower(void)
 
 CASE(caller_fences_a_running_node_if_this_node_is_not_master, follower,
      replies("fence n2 5", "yours "))
-CASE(caller_waits_for_the_master_to_fence_a_dead_node, follower, n2->dead = true,
-     replies("fence n2 5", "later "))
+/* The master may never have seen the node run. */
+CASE(caller_fences_a_dead_node_that_the_master_has_not_evicted, follower, n2->dead = true,
+     replies("fence n2 5", "yours "))
 CASE(caller_does_not_fence_without_quorum, follower, d.engine.state.cs.quorate = false,
      replies("fence n2 5", "later "))
 
