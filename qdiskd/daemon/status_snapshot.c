@@ -166,6 +166,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		.possible = qd_outage_mode_possible(state),
 		.since_ms = MAX(state->liveness.last_write_ms, d->start_ms),
 		.blockers = qd_outage_blockers(state),
+		.rivals = state->outage.race.rivals,
 		.stopped = state->guard.outage.stopped,
 	};
 	s->starting = starting_of(state);

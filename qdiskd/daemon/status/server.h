@@ -181,6 +181,7 @@ struct status_snapshot {
 		bool possible;	   /* it is ready for outage mode */
 		uint64_t since_ms; /* when this node last wrote to the disk, or else started */
 		qd_mask blockers;  /* nodes outside the membership that may be in outage mode */
+		qd_mask rivals;	   /* nodes that it fences only after a fence device has answered */
 		/* The peer of a pair if this node may vote without the disk because that peer has
 		 * stopped; otherwise 0. */
 		qd_mask stopped;

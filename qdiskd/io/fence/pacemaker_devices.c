@@ -523,7 +523,7 @@ enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_i
 	return outcome;
 }
 
-/* ---- The probe for the race of a pair without the disk ---- */
+/* ---- The probe for a race ---- */
 
 /* Return the longest time that Pacemaker gives a device to fence or to report a status. */
 static uint64_t full_timeout_ms(const struct examination *x)

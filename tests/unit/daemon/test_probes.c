@@ -7,6 +7,7 @@
 
 static unsigned pings, network_probes, events;
 static unsigned logins, race_logins, history_reads;
+static qd_mask pinged, logged_in; /* the nodes whose devices the race has asked */
 
 void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
 {
@@ -23,7 +24,9 @@ bool fence_busy(const struct fence *f, uint32_t node_id)
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
 {
-	(void)runner, (void)task, (void)now_ms;
+	(void)runner, (void)now_ms;
+	pinged |= strcmp(name, FENCE_TASK_PROBE_PING) == 0 ? qd_bit(task->node_id) : 0;
+	logged_in |= strcmp(name, FENCE_TASK_PROBE_RACE) == 0 ? qd_bit(task->node_id) : 0;
 	pings += strcmp(name, FENCE_TASK_PROBE_PING) == 0;
 	network_probes += strcmp(name, FENCE_TASK_PROBE_NETWORK) == 0;
 	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
@@ -291,7 +294,7 @@ TEST(loss_of_quorum_is_harmless_only_with_freeze_and_without_sbd, pacemaker_must
 static void race_begins(void)
 {
 	setup();
-	d.engine.state.outage.race.rival = 2;
+	d.engine.state.outage.race.rivals = qd_bit(2);
 	d.engine.state.outage.probe_id = 7;
 	probes_tick(&d);
 }
@@ -325,6 +328,7 @@ TEST(race_probe_is_cancelled_before_the_node_fences, race_begins)
 static void race_lasts(unsigned seconds)
 {
 	race_logins = pings = 0;
+	pinged = logged_in = 0;
 	for (unsigned i = 0; i < seconds / 5; i++) {
 		clock_ms += 5000;
 		d.probes.race.running = false;
@@ -339,12 +343,33 @@ CASE(race_keeps_logging_in_with_growing_pauses, race_begins, race_lasts(70), is(
 TEST(new_race_logs_in_at_once_whatever_came_before, race_begins)
 {
 	race_lasts(70);
-	d.engine.state.outage.race.rival = 0;
+	d.engine.state.outage.race.rivals = 0;
 	for (unsigned i = 0; i < PROBE_LOGINS_MAX; i++)
 		traffic_stalls();
-	d.engine.state.outage.race.rival = 2;
+	d.engine.state.outage.race.rivals = qd_bit(2);
 	race_lasts(5);
 	is(race_logins, 1);
+}
+
+/* The only device that works may ignore pings. */
+TEST(race_pings_and_logs_in_to_the_devices_of_a_majority_in_turn, race_begins)
+{
+	d.engine.state.outage.race.rivals = 6;
+	race_lasts(300);
+	race_lasts(120);
+	is(race_logins, 2);
+	is(logged_in, 6);
+	is(pinged, 6);
+}
+
+TEST(race_asks_the_device_that_has_answered_again, race_begins)
+{
+	d.engine.state.outage.race.rivals = 6;
+	race_lasts(5);
+	is(logged_in, qd_bit(3));
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	race_lasts(5);
+	is(logged_in, qd_bit(3));
 }
 
 /* ---- The wait of a pair for its network ---- */
