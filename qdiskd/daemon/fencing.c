@@ -182,11 +182,16 @@ static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnati
 {
 	const bool news_only = qd_has(d->fencing.news_only, node_id);
 	const bool has_quorum = !news_only && qd_fences_with_quorum(&d->engine.state);
+	const bool same_methods = d->pacemaker.survey.only_fence_qdisk &&
+				  qd_config_fences_with_methods(&d->config, node_id);
+	const uint32_t attempts = d->engine.state.peer[node_id - 1].fence_attempts;
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
 					 .was_pending = qd_has(d->fence_news.pending, node_id),
 					 .leave_off = leaves_off(d, node_id, incarnation),
 					 .has_quorum = has_quorum,
 					 .news_only = news_only,
+					 .same_methods = same_methods,
+					 .is_retry = attempts > 1,
 					 .dropped_by_quorum = dropped_by_quorum(d, node_id) };
 
 	assert(node_id >= 1);

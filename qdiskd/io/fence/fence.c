@@ -81,10 +81,10 @@ static void job_finish(struct fence_job *job, enum fence_outcome outcome)
 	job->fence->done(job->fence->arg, job->node_id, fence_result_of(outcome));
 }
 
-/* If Pacemaker is waiting for this operation, asking it would make each wait for the other. */
+/* If Pacemaker waits or would wait for this operation, asking it would make each wait for the other. */
 static enum fence_stage last_stage(const struct fence_job *job)
 {
-	return job->awaited ? FENCE_STAGE_END : FENCE_STAGE_PACEMAKER;
+	return job->awaited || job->same_methods ? FENCE_STAGE_END : FENCE_STAGE_PACEMAKER;
 }
 
 static enum fence_stage first_stage(const struct fence_job *job)
@@ -288,6 +288,8 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 		.leave_off = seen && seen->leave_off,
 		.has_quorum = seen && seen->has_quorum,
 		.dropped_by_quorum = seen && seen->dropped_by_quorum,
+		.same_methods = seen && seen->same_methods,
+		.awaited = seen && seen->same_methods && seen->is_retry,
 		.news_only = seen && seen->news_only,
 		.was_pending = seen && seen->was_pending
 	};

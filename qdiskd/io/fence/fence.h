@@ -8,7 +8,7 @@
  *	1. If the node has fence methods in cluster.conf, check Pacemaker's history, and wait for
  *	   Pacemaker if it is already fencing the node.
  *	2. Run those methods.
- *	3. Ask Pacemaker to fence the node.
+ *	3. Ask Pacemaker to fence the node, unless it has only the same methods.
  *
  * News that Pacemaker has fenced the node takes the place of the remaining stages; see fence_heard().
  * If no operation is there to take the news, the daemon starts one with fence_seen.news_only.
@@ -64,6 +64,7 @@ struct fence_job {
 	uint64_t started_ms;	      /* CLOCK_BOOTTIME */
 	bool leave_off, has_quorum;   /* see struct fence_seen */
 	bool dropped_by_quorum;	      /* likewise */
+	bool same_methods;	      /* likewise */
 	bool was_pending, news_only;  /* likewise */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
@@ -119,6 +120,10 @@ struct fence_seen {
 	/* Corosync has dropped the node, and the quorum disk has given quorum to this partition
 	 * alone. Pacemaker then fences the node of its own accord, and the daemon will hear of it. */
 	bool dropped_by_quorum;
+	/* Pacemaker fences it only with its methods in cluster.conf, through fence_qdisk. On any node,
+	 * that agent waits for an operation that the master has begun, and for its retries. */
+	bool same_methods;
+	bool is_retry;
 	bool news_only; /* switch no device, and only judge the news of fence_heard() */
 };
 

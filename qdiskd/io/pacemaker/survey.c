@@ -32,6 +32,7 @@ enum field {
 	BUSY,
 	MAY_ONLY_ISOLATE,
 	HAS_DLM,
+	ONLY_FENCE_QDISK,
 	FIELDS
 };
 
@@ -58,6 +59,7 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
 		[MAY_ONLY_ISOLATE] = survey->may_only_isolate,
 		[HAS_DLM] = survey->has_dlm,
+		[ONLY_FENCE_QDISK] = survey->only_fence_qdisk,
 		[WOULD_FENCE] = survey->would_fence,
 		[NO_STARTUP_FENCING] = survey->no_startup_fencing,
 		[DEVICE_DELAYED] = survey->device_delayed,
@@ -93,6 +95,7 @@ bool survey_parse(const char *text, struct survey *ret)
 		.may_leave_running = field[MAY_LEAVE_RUNNING] != 0,
 		.may_only_isolate = field[MAY_ONLY_ISOLATE] != 0,
 		.has_dlm = field[HAS_DLM] != 0,
+		.only_fence_qdisk = field[ONLY_FENCE_QDISK] != 0,
 		.would_fence = field[WOULD_FENCE] != 0,
 		.no_startup_fencing = field[NO_STARTUP_FENCING] != 0,
 		.device_delayed = field[DEVICE_DELAYED] != 0,

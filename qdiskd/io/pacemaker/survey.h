@@ -35,6 +35,7 @@ struct survey {
 	bool would_fence;
 	bool no_startup_fencing; /* the CIB file has startup-fencing=false */
 	bool device_delayed;	 /* a fence device in the CIB file has a delay */
+	bool only_fence_qdisk;	 /* that agent is the only means of fencing in the CIB file */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other

@@ -5,6 +5,7 @@
  * its values may depend on rules. It is only the fallback for a Pacemaker that does not answer. */
 #include "survey.h"
 
+#include "io/config/known_agents.h"
 #include "tools.h"
 
 #define CRM_MON_TIMEOUT_MS 10000u
@@ -31,8 +32,12 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	survey.has_dlm = cib && cib->has_dlm;
 	survey.would_fence = !cib || cib->defines_device || cib->watchdog_fences;
 	survey.no_startup_fencing = !cib || cib->no_startup_fencing;
-	for (uint32_t i = 0; cib && i < cib->device_count; i++)
+	survey.only_fence_qdisk = cib && cib->device_count && !cib->watchdog_fences;
+	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
 		survey.device_delayed |= cib->device[i].delayed;
+		survey.only_fence_qdisk &=
+			agent_has_trait(cib->device[i].agent, AGENT_NEEDS_QDISKD);
+	}
 	if (code == PACEMAKER_NOT_RUNNING) {
 		survey.state = SURVEY_STOPPED;
 		return survey;

@@ -92,6 +92,25 @@ CASE(pending_operation_is_waited_for_instead_of_sending_a_request, setup,
      waits_for(EVENT("off") "status=\"pending\"/>\n"), heard(), ends(QD_FENCE_SUCCESS),
      lacks(calls(), "--reboot"), lacks(calls(), "--fence"))
 
+/* Start to fence node 2 while Pacemaker has only fence_qdisk, and this history. */
+static void begin_with_same_methods(const char *history, bool is_retry)
+{
+	const struct fence_seen seen = { .name = "n2", .same_methods = true, .is_retry = is_retry };
+
+	with_a_method();
+	file("xml", 0644, history);
+	is(fence_start(&fence, 2, &seen), 0);
+}
+
+CASE(pacemaker_is_not_asked_to_repeat_the_failed_methods, setup,
+     file("fence_test", 0755, "#!/bin/sh\nexit 1\n"), begin_with_same_methods("", false),
+     ends(QD_FENCE_FAILED), lacks(calls(), "--reboot"))
+CASE(retry_does_not_wait_for_fence_qdisk, setup, begin_with_same_methods(PENDING, true),
+     ends(QD_FENCE_SUCCESS), lacks(notes, "already fencing"))
+CASE(first_attempt_waits_for_fence_qdisk_which_runs_the_methods_itself, setup,
+     begin_with_same_methods(PENDING, false), noted("already fencing"), heard(),
+     ends(QD_FENCE_SUCCESS), lacks(calls(), "fence_test"))
+
 /* The protocol decides whether to try again, because this node may have lost meanwhile. */
 CASE(no_request_follows_a_pending_operation_that_fails, setup, waits_for(PENDING),
      file("xml", 0644, ""), ends(QD_FENCE_FAILED), lacks(calls(), "--reboot"))

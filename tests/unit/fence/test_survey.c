@@ -59,6 +59,24 @@ static void take(int exit_status, const char *options, const char *resources)
 CASE(cluster_without_a_cib_does_not_use_pacemaker, setup, take(0, "", ""),
      is(survey.state, SURVEY_ABSENT))
 
+static bool has_only_fence_qdisk(const char *properties, const char *devices)
+{
+	cib_write(properties, devices);
+	take(0, "", "");
+	return survey.only_fence_qdisk;
+}
+
+TEST(survey_reports_whether_fence_qdisk_is_the_only_means_of_fencing, setup)
+{
+	assert_true(has_only_fence_qdisk("", DEVICE("q", "fence_qdisk", "")));
+	assert_false(has_only_fence_qdisk("", ""));
+	assert_false(
+		has_only_fence_qdisk("", DEVICE_FOR("power", "n1") DEVICE("q", "fence_qdisk", "")));
+	assert_false(has_only_fence_qdisk(NVPAIR("have-watchdog", "true")
+						  NVPAIR("stonith-watchdog-timeout", "10"),
+					  DEVICE("q", "fence_qdisk", "")));
+}
+
 TEST(survey_reports_reservation_keys_unless_pacemaker_is_stopped, setup)
 {
 	cib_write("", DEVICE_FOR("power", "n1"));
