@@ -141,6 +141,20 @@ static struct status_starting starting_of(const struct qd_state *state)
 	return o;
 }
 
+/* Return the nodes whose last blocks have this QD_EXT_* flag. */
+static qd_mask flagged_nodes(const struct qd_state *state, uint32_t flag)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, state->params.nodes) {
+		const struct qd_block *b = id == state->params.node_id ? &state->own.block
+								       : &state->peer[id - 1].block;
+
+		nodes |= b->ext.flags & flag ? qd_bit(id) : 0;
+	}
+	return nodes;
+}
+
 static void vote_fill(struct daemon *d, const struct qd_state *state)
 {
 	struct status_snapshot *s = &d->snapshot;
@@ -166,9 +180,11 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		.possible = qd_outage_mode_possible(state),
 		.since_ms = MAX(state->liveness.last_write_ms, d->start_ms),
 		.blockers = qd_outage_blockers(state),
+		.announced = flagged_nodes(state, QD_EXT_OUTAGE_MODE),
 		.rivals = state->outage.race.rivals,
 		.stopped = state->guard.outage.stopped,
 	};
+	s->restarted = flagged_nodes(state, QD_EXT_COROSYNC_RESTARTED);
 	s->starting = starting_of(state);
 	snapshot_corosync(d);
 }

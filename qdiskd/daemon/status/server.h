@@ -166,7 +166,8 @@ struct status_snapshot {
 	uint32_t score_stable_ms; /* see struct qd_params */
 	uint32_t master;	  /* node ID; 0 if there is no master */
 	qd_mask visible, initializing, quorate_set;
-	qd_mask unfenced; /* nodes that run in another partition, and may still have services */
+	qd_mask unfenced;  /* nodes that run in another partition, and may still have services */
+	qd_mask restarted; /* nodes whose blocks have QD_EXT_COROSYNC_RESTARTED */
 	struct qd_timings timings;
 	uint64_t path_timeout_ms; /* UINT64_MAX means never */
 
@@ -181,6 +182,7 @@ struct status_snapshot {
 		bool possible;	   /* it is ready for outage mode */
 		uint64_t since_ms; /* when this node last wrote to the disk, or else started */
 		qd_mask blockers;  /* nodes outside the membership that may be in outage mode */
+		qd_mask announced; /* nodes whose blocks have QD_EXT_OUTAGE_MODE */
 		qd_mask rivals;	   /* nodes that it fences only after a fence device has answered */
 		/* The peer of a pair if this node may vote without the disk because that peer has
 		 * stopped; otherwise 0. */

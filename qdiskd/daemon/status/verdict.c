@@ -89,6 +89,9 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 	} else if (member_falls_silent(s)) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: a member is missing its heartbeats.");
+	} else if (harm == HARM_UNKNOWN) { /* outcome.too_early is the only cause that is left */
+		qd_text_add(text, sizeof(text),
+			    "cannot be assessed: corosync has just started on a node.");
 	} else if (node_failure_stops_all(s)) {
 		qd_text_add(text, sizeof(text), "would INTERRUPT ALL SERVICES if a node failed.");
 	} else if (s->check_missing) {

@@ -195,6 +195,8 @@ static enum cib_policy policy_read(const struct clusterconf_element *options)
 
 	if (may_be(options, name, "ignore"))
 		return CIB_POLICY_IGNORE;
+	if (may_be(options, name, "fence suicide"))
+		return CIB_POLICY_FENCE;
 	if (may_differ(options, name, "stop freeze"))
 		return CIB_POLICY_OTHER;
 	return may_be(options, name, "freeze") && !may_be(options, name, "stop") ? CIB_POLICY_FREEZE

@@ -71,7 +71,8 @@ struct cib_level {
 enum cib_policy {
 	CIB_POLICY_STOP, /* the default */
 	CIB_POLICY_FREEZE,
-	CIB_POLICY_OTHER, /* demote, suicide or fence */
+	CIB_POLICY_OTHER, /* demote */
+	CIB_POLICY_FENCE, /* or its older name, suicide */
 	CIB_POLICY_IGNORE,
 };
 

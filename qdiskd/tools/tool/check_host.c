@@ -240,6 +240,11 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 			report, QD_SEV_ERROR, "quorum-ignored",
 			should_freeze || cib->has_dlm ? freeze : stop,
 			"Pacemaker's no-quorum-policy is ignore, so a partition without quorum starts resources and fences");
+	else if (cib->policy == CIB_POLICY_FENCE)
+		check_add_finding(
+			report, QD_SEV_WARNING, "quorum-policy",
+			should_freeze || cib->has_dlm ? freeze : stop,
+			"Pacemaker's no-quorum-policy is fence or suicide, so a restart of qdiskd while a node is down can reset all remaining nodes");
 	else if (cib->policy == CIB_POLICY_FREEZE && !may_freeze)
 		check_add_finding(
 			report, QD_SEV_WARNING, "quorum-policy", stop,

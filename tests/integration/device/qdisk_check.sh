@@ -515,6 +515,8 @@ three_nodes_freeze_only_for_dlm() {
 	local more_nodes='<node id="3" uname="n3"/>'
 	sed -i '/name="n2"/ { p; s/2"/3"/g; }; s/votes="1"/votes="2"/' "$tmp/conf"
 	policy_is_rated warning freeze fence_power && grep -q policy=stop "$tmp/out" &&
+		policy_is_rated warning suicide fence_power && grep -q policy=stop "$tmp/out" &&
+		policy_is_rated warning fence fence_power && policy_is_rated '' demote fence_power &&
 		policy_is_rated '' stop fence_power && policy_is_rated info freeze fence_power fstype=gfs2 &&
 		policy_is_rated warning stop fence_power fstype=gfs2 && conf "$dev"
 }

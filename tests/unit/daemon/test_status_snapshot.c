@@ -59,6 +59,15 @@ TEST(error_is_reported_until_a_request_of_its_kind_succeeds, setup)
 	is(s->failing.error, 0);
 }
 
+TEST(snapshot_has_the_rivals_and_the_flags_of_all_blocks, setup)
+{
+	state->own.block.ext.flags = QD_EXT_COROSYNC_RESTARTED;
+	n2->block.ext.flags = QD_EXT_COROSYNC_RESTARTED | QD_EXT_OUTAGE_MODE;
+	state->outage.race.rivals = 6;
+	take();
+	is(s->restarted, 3), is(s->outage.announced, 2), is(s->outage.rivals, 6);
+}
+
 static void reason_is(const char *code, const char *text)
 {
 	take();
