@@ -174,8 +174,8 @@ static void agent_runs(struct sim_world *w, struct sim_node *n, uint32_t node_id
 	struct sim_fencing *f = &n->fencing[node_id];
 	const struct sim_node *victim = sim_by_id(w, node_id);
 	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
-	bool works =
-		sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) && sim_reaches_devices(w, n);
+	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) &&
+		     sim_reaches_device(w, n, node_id);
 	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
 			     !w->setup.fabric_fencing;
 	const enum qd_fence_result result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
@@ -215,7 +215,7 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 		/* The daemon does not repeat what Pacemaker has just done. */
 		n->news[node_id].unused = false;
 		fencing_ends(n, node_id, QD_FENCE_SUCCESS, 0);
-	} else if (w->setup.agent_retry_ms && !sim_reaches_devices(w, n)) {
+	} else if (w->setup.agent_retry_ms && !sim_reaches_device(w, n, node_id)) {
 		f->retries = true;
 		fencing_ends(n, node_id, QD_FENCE_FAILED, 1000 * (uint64_t)w->setup.agent_retry_ms);
 	} else {
@@ -227,7 +227,7 @@ void sim_agents_retry(struct sim_world *w, struct sim_node *n)
 {
 	for_each_node (id, n->running && !n->frozen ? n->d.params.nodes : 0) {
 		if (n->fencing[id].retries && w->now < n->fencing[id].ends &&
-		    sim_reaches_devices(w, n))
+		    sim_reaches_device(w, n, id))
 			agent_runs(w, n, id);
 	}
 }

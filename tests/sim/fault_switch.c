@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Network faults for the kind "real": two-way splits, and a switch that fails and returns in stages.
+/* Network faults for the kind "real": two-way splits, a switch that fails and returns in stages, and a link
+ * between two rooms.
  *
  * Group 0 is the working switch. The gateway, the fence devices and the quorum disk are either behind it
  * or on networks of their own. A machine whose port does not forward is alone in a group. */
@@ -31,22 +32,33 @@ static void heuristic_follows_gateway(const struct sim_world *w, struct sim_node
 	}
 }
 
+static void devices_follow_network(struct sim_world *w, struct sim_node *n)
+{
+	qd_mask lost = 0;
+
+	for (uint32_t id = 1; id <= w->setup.nodes; id++)
+		lost |= sim_reaches_device(w, n, id) ? 0 : qd_bit(id);
+	if (lost != n->pacemaker.broken)
+		sim_trace_add(w, n->id,
+			      lost ? "loses the fence devices of %llx"
+				   : "reaches the fence devices",
+			      lost, 0, 0);
+	n->pacemaker.broken = lost;
+	n->pacemaker.device_works = true;
+}
+
 void sim_network_apply(struct sim_world *w, struct sim_node *n)
 {
 	const bool answers =
-		w->setup.gateway_answers && (!w->setup.gateway_in_group_0 || !n->group);
+		w->setup.gateway_answers && (!w->setup.gateway_in_group_0 ||
+					     sim_reaches_room(w, n, w->setup.second_room.gateway));
 	const uint32_t carrier = has_carrier(w, n) ? 0u : QD_EXT_NO_CARRIER;
 	struct sim_pacemaker *p = &n->pacemaker;
 
 	if (carrier != (p->network & QD_EXT_NO_CARRIER))
 		sim_trace_add(w, n->id, carrier ? "its link drops" : "its link is up", 0, 0, 0);
-	if (p->device_works != sim_reaches_devices(w, n))
-		sim_trace_add(w, n->id,
-			      p->device_works ? "loses the fence devices"
-					      : "reaches the fence devices",
-			      0, 0, 0);
 	p->network = carrier | (answers ? QD_EXT_GATEWAY_ANSWERS : QD_EXT_GATEWAY_SILENT);
-	p->device_works = sim_reaches_devices(w, n);
+	devices_follow_network(w, n);
 	if (w->setup.heuristics)
 		heuristic_follows_gateway(w, n, answers);
 	if (w->setup.disk_in_group_0 && n->group)
@@ -161,8 +173,41 @@ static void switch_fails(struct sim_world *w, struct sim_node *n)
 	}
 }
 
+static void room_link_set(struct sim_world *w, bool up)
+{
+	for_each_node (id, w->setup.second_room.nodes)
+		plug(w, &w->node[id - 1], up ? 0 : SIM_ROOM_GROUP);
+	sim_totem_change(w, /* clean */ false);
+}
+
+static void room_link_changes(struct sim_world *w, struct sim_node *n,
+			      const struct sim_event *event)
+{
+	(void)n;
+	room_link_set(w, /* up */ event->gen != 0);
+}
+
+/* The link between the rooms fails, may flap, and returns. Each flap is a further split, which the other
+ * side may win. */
+static void room_link_fails(struct sim_world *w, struct sim_node *n)
+{
+	const uint64_t flaps = sim_rng_chance(&w->plan, 400) ? sim_plan_random(w, 1, 3) : 0;
+	uint64_t at = w->now + sim_plan_random(w, 5 * SECOND, (flaps ? 60 : 180) * SECOND);
+
+	room_link_set(w, /* up */ false);
+	for (uint64_t i = 0; i <= 2 * flaps; i++) {
+		const bool up = i % 2 == 0;
+
+		w->goal.last_stage_at = MAX(w->goal.last_stage_at, at);
+		sim_push(w, at, SIM_EV_UNDO, n->index, SIM_F_ROOM_LINK, up);
+		at += sim_plan_random(w, SECOND / 2, (up ? 10 : 40) * SECOND);
+	}
+	w->goal.side = w->goal.single_fault && !flaps ? w->setup.second_room.nodes : 0;
+}
+
 const struct sim_fault_row sim_switch_faults[SIM_F_COUNT] = {
 	[SIM_F_TWO_WAY_SPLIT] = { "two-way split", two_way_split, NULL },
 	[SIM_F_SWITCH_RESTART] = { "switch restarts", switch_restart, NULL },
 	[SIM_F_SWITCH_FAILS] = { "switch fails", switch_fails, port_changes },
+	[SIM_F_ROOM_LINK] = { "room link fails", room_link_fails, room_link_changes },
 };

@@ -634,6 +634,13 @@ bool sim_golden_files(const char *folder);
 
 /* ---- partition.c ---- */
 
+/* The group of the second room while its link is down. */
+#define SIM_ROOM_GROUP 98u
+
+/* Return true if the machine reaches something that is behind the switch of the first or second room. */
+bool sim_reaches_room(const struct sim_world *w, const struct sim_node *n, bool second);
+/* Return true if the machine reaches the fence device of that node, or of all nodes outside its membership. */
+bool sim_reaches_device(const struct sim_world *w, const struct sim_node *n, uint32_t id);
 bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n);
 /* Models the daemon's probes_tick(). */
 void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n);

@@ -14,9 +14,32 @@ static uint64_t hash(const struct sim_world *w, uint64_t a, uint64_t b)
 	return sim_rng_next(&rng) >> 16;
 }
 
+bool sim_reaches_room(const struct sim_world *w, const struct sim_node *n, bool second)
+{
+	for_each_node (id, second ? w->setup.second_room.nodes : 0) {
+		if (w->node[id - 1].group == SIM_ROOM_GROUP)
+			return n->group == SIM_ROOM_GROUP;
+	}
+	return n->group == 0;
+}
+
+bool sim_reaches_device(const struct sim_world *w, const struct sim_node *n, uint32_t id)
+{
+	if (!w->setup.devices_in_group_0)
+		return true;
+	return sim_reaches_room(w, n, qd_has(w->setup.second_room.devices, id)) &&
+	       w->now >= w->devices_return_at;
+}
+
 bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n)
 {
-	return !w->setup.devices_in_group_0 || (n->group == 0 && w->now >= w->devices_return_at);
+	if (!w->setup.second_room.nodes)
+		return sim_reaches_device(w, n, n->id); /* all devices are in one place */
+	for_each_node (id, n->d.params.nodes & ~n->co.members) {
+		if (!sim_reaches_device(w, n, id))
+			return false;
+	}
+	return true;
 }
 
 /* Return true if the probes' results are certain to reach the master before the new membership. A
@@ -107,10 +130,15 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 	qd_engine_probed(&n->d.engine, probe);
 }
 
+/* The daemon asks the devices of several rivals in turn. Here, any of them answers at once. */
 void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n)
 {
-	if (sim_reaches_devices(w, n))
-		n->d.engine.probe.device_answered_id = n->d.engine.state.outage.probe_id;
+	const struct qd_state *s = &n->d.engine.state;
+
+	for_each_node (id, s->outage.race.rivals) {
+		if (sim_reaches_device(w, n, id))
+			n->d.engine.probe.device_answered_id = s->outage.probe_id;
+	}
 }
 
 /* Express the documented ranking as one number, independently of the code under test. */

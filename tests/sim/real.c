@@ -75,6 +75,18 @@ static void hardware_draw(struct sim_setup *s, struct sim_rng *rng)
 	s->disk_in_group_0 = sim_rng_chance(rng, 200);
 }
 
+/* Spread the cluster over two rooms. Mostly, each BMC is beside its server. */
+static void rooms_draw(struct sim_setup *s, struct sim_rng *rng)
+{
+	const qd_mask all = (qd_bit(s->nodes) << 1) - 1;
+
+	s->second_room.nodes = sim_rng_range(rng, 1, all - 1);
+	s->second_room.devices =
+		sim_rng_chance(rng, 750) ? s->second_room.nodes : sim_rng_range(rng, 0, all);
+	s->second_room.gateway = sim_rng_chance(rng, 500);
+	s->disk_in_group_0 = sim_rng_chance(rng, 700);
+}
+
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
 {
 	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };
@@ -106,6 +118,8 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 	};
 
 	hardware_draw(&s, rng);
+	if (sim_rng_chance(rng, 150))
+		rooms_draw(&s, rng);
 	return s;
 }
 
@@ -187,6 +201,8 @@ void sim_real_draw_faults(struct sim_world *w)
 			.fault = network ? ONE_OF(network_faults) : ONE_OF(other_faults),
 			.stream = i,
 		};
+		if (network && w->setup.second_room.nodes)
+			w->fault[i].fault = SIM_F_ROOM_LINK;
 		at += sim_plan_random(w, 0, 1000 * gap_ms);
 	}
 	w->heal_at = at;
