@@ -42,8 +42,14 @@ LARGER_CASES="split:3:1:4:late split:3:4:4:late split:3:3:4:fast split:4:1:5:fas
 	partial_switch,1:1:1:4:fast partial_switch,2:1:1:5:fast
 	power_until_one_is_left:1:1:4:fast power_until_one_is_left:1:5:5:fast"
 
+# The fault's target and all later nodes are in a second room, whose link fails for that many seconds.
+ROOM_CASES="link_to_room_with_disk,60:2:1:2:fast link_to_room_without_disk,60:2:1:2:fast
+	link_to_room_with_disk,37:3:1:3:fast link_to_room_with_disk,60:3:1:3:late link_to_room_with_disk,130:3:1:3:late
+	link_to_room_without_disk,60:3:1:3:fast link_to_room_with_disk,60:3:1:4:fast link_to_room_without_disk,60:3:1:4:fast
+	link_to_room_with_disk,60:4:1:5:fast link_to_room_without_disk,60:4:1:5:fast"
+
 # is_even_split CASE: succeed if half of the nodes are lost at once, which no plain majority survives.
-is_even_split() { [[ $1 == split*:4:???? || $1 == room_power*:4:???? ]]; }
+is_even_split() { [[ $1 == split*:4:???? || $1 == *room*:4:???? ]]; }
 
 # expected_failure CASE: print the counts in which the case is known to be worse than without a
 # quorum disk, a colon, and the reason. The case fails unless exactly those are worse, so that its
@@ -64,6 +70,7 @@ intended_difference() {
 	case $2 in
 	short_pause,5:2:2:*) echo "downtime: $tko" ;;
 	short_cable_with_disk,*) echo "restarts resets downtime: $tko" ;;
+	link_to_room_with_disk,*) echo "downtime: $tko" ;;
 	lost_disk:*) echo "restarts resets: $tko" ;;
 	power_after_disk_loss:*) echo "lost resets: $tko" ;;
 	request_after_disk_loss:*) echo "resets: $tko" ;;
@@ -90,6 +97,7 @@ loss_of() {
 	one_way | one_way_with_udpu | boot_into_partition) echo network ;;
 	switch | switch_with_disk | back_end_switch_with_disk) echo network ;;
 	split | split_concurrent | split_frozen) echo network ;;
+	link_to_room_*) echo "none: the link also carries the disk and the fence devices, and returns by itself" ;;
 	split_with_broken_bmc | room_power* | partial_switch | power_until_one_is_left | lost_disk_after_power)
 		echo "none: it consists of several failures, and each prediction is for one" ;;
 	lost_disk) echo path ;;
@@ -117,7 +125,7 @@ cause_of() {
 	[ "$kind" != conf ] || request=fence-request
 	case $1 in
 	short_pause) echo 'stall|unknown?' ;;
-	short_cable_with_disk | lost_disk) echo "$DISK_CAUSES|unknown?" ;;
+	short_cable_with_disk | lost_disk | link_to_room_*) echo "$DISK_CAUSES|unknown?" ;;
 	cable_with_disk | *switch_with_disk) echo "$DISK_CAUSES|unknown" ;;
 	quick_reboot) echo "unknown|$request" ;;
 	last_qdiskd_* | rolling_reboot) echo "$STOP_CAUSES" ;;
@@ -542,6 +550,40 @@ fault_switch_with_disk() {
 	unreachable "$(another_node "$1")" "$1"
 	disk_was_hit "$1"
 }
+
+# link_cut HOSTS HOSTS: the switch drops all traffic between these host numbers, including ARP. The BMC of
+# n3 is host 103. link_restore ends that.
+link_cut() {
+	local hook a="{ $RIG_NET.${1// /, $RIG_NET.} }" b="{ $RIG_NET.${2// /, $RIG_NET.} }"
+	mark "link cut between {$1} and {$2}"
+	for hook in forward input output; do
+		echo "add table bridge link; add chain bridge link $hook { type filter hook $hook priority 0; }"
+		printf "add rule bridge link $hook ip saddr %s ip daddr %s drop\n" "$a" "$b" "$b" "$a"
+		printf "add rule bridge link $hook arp saddr ip %s arp daddr ip %s drop\n" "$a" "$b" "$b" "$a"
+	done | in_switch nft -f -
+}
+link_restore() { mark "link restored" && in_switch nft delete table bridge link; }
+
+# room_link_fails NODE SECONDS DISKLESS: the link to the room with that node and all later ones fails and
+# returns. It carries the paths to the other room's BMCs, and those of the nodes DISKLESS to the quorum
+# disk. The client reaches both rooms. Only one room may be reset: the smaller one if a majority decides,
+# and otherwise the one without the disk.
+room_link_fails() {
+	local first second
+	first=$(seq -s ' ' $(($1 - 1))) second=$(seq -s ' ' "$1" "$RIG_N")
+	if [ "$kind" != conf ] && [ $((RIG_N % 2)) = 1 ]; then faulty+=" $second"; else faulty+=" $3"; fi
+	may_report "$DISK_CAUSES|unknown|fence-request" "$(all_nodes)"
+	lun_do maxhang 900 > /dev/null
+	link_cut "$first 10${first// / 10}" "$second 10${second// / 10}"
+	disk_path "$3" hang rw
+	(nap "$2"; link_restore; nap 2; disk_path "$3" ok) &
+	unreachable 1 "$1"
+	unreachable "$1" 101
+	disk_was_hit "${3%% *}"
+	wait $!
+}
+fault_link_to_room_with_disk() { room_link_fails "$1" "$2" "$(seq -s ' ' $(($1 - 1)))"; }
+fault_link_to_room_without_disk() { room_link_fails "$1" "$2" "$(seq -s ' ' "$1" "$RIG_N")"; }
 
 # disk_dies NODES: their requests hang for good, so 'qdisk-tool why' cannot read the disk there. The
 # observation outlasts the default path_timeout.

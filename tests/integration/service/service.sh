@@ -59,7 +59,7 @@ all_cases() {
 			esac
 		done
 	done
-	tr -s ' \t' '\n' <<< "$SPECIAL_CASES $LARGER_CASES"
+	tr -s ' \t' '\n' <<< "$SPECIAL_CASES $LARGER_CASES $ROOM_CASES"
 }
 
 # random_pairs COUNT: print cases in which a node or its Pacemaker fails during a network fault.
@@ -131,6 +131,9 @@ shortcomings() {
 
 	# A pair must survive a restart of the switch, whatever happens to the pair without a quorum disk.
 	[[ $2 != switch:*:2:???? ]] || without[0]=0 without[2]=0 without[3]=0
+
+	# So must one of two rooms when their link fails.
+	[[ $2 != link_to_room_* ]] || without[0]=0 without[3]=0
 	for i in "${!COUNTS[@]}"; do
 		[ "${ours[i]}" -le "${without[i]}" ] || echo "${COUNTS[i]}"
 	done
