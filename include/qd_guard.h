@@ -34,7 +34,7 @@
  *      any majority. A minority gets no grant while a node outside it has the flag and is not fenced.
  *
  * The guard is pure: it performs no I/O, reads no clock and allocates no memory. It never sees the
- * protocol's state. qdisk-safety(7) gives the proof, and tests/model/ has the models.
+ * protocol's state. qdisk-proof(7) gives the proof, and tests/model/ has the models.
  *
  * Conventions for all functions: `params` are the parameters in effect, `id` is a node ID from 1 to
  * QD_NODE_MAX, and times are milliseconds of CLOCK_BOOTTIME. No function can fail, and none keeps a
@@ -292,7 +292,7 @@ struct qd_guard_request {
 	bool unregisters;	/* the quorum device is being unregistered */
 
 	/* The marks cannot arbitrate, because the disk is split. This also ends the grant. The guard
-	 * trusts this member; see qdisk-safety(7), "Trusted code". */
+	 * trusts this member; see qdisk-proof(7), "Trusted code". */
 	bool forbidden;
 };
 

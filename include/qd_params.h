@@ -158,7 +158,7 @@ bool qd_evicts_at_tko(const struct qd_config *config);
  * Extend a duration by the worst-case clock drift between two nodes.
  *
  * The clock rates of running nodes are assumed to differ by less than one part in 2 * tko (the
- * assumption bounded-clock-drift in qdisk-safety(7)).
+ * assumption bounded-clock-drift in qdisk-proof(7)).
  *
  * @param ms  a duration as measured by one node
  * @return the longest duration that another node can measure for it, in milliseconds

@@ -353,7 +353,7 @@ else
 	skip html_has_no_dead_link "mandoc is not installed"
 fi
 
-# ---- The tests behind qdisk-safety(7) ----
+# ---- The tests behind qdisk-proof(7) ----
 
 { # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
@@ -364,12 +364,12 @@ fi
 sed -n 's/^\s\+//p' tests/sim/properties.txt | sort -u >"$dir/cited"
 check property_list_cites_tests test "$(wc -l <"$dir/cited")" -gt 60
 grep -vxFf "$dir/tests" "$dir/cited" | none property_list_cites_tests_that_exist
-sed -n '/^\.Sh PROPERTIES/,/^\.Sh /s/^\.It //p' man/qdisk-safety.7 >"$dir/man"
+sed -n '/^\.Sh PROPERTIES/,/^\.Sh /s/^\.It //p' man/qdisk-proof.7 >"$dir/man"
 sed -n 's/^Property: //p' tests/sim/properties.txt >"$dir/listed"
-same properties_in_qdisk_safety_7_have_tests man "$dir/man" properties.txt "$dir/listed"
-sed -n '/^\.Sh EXCEPTIONS/,/^\.Sh /s/^\.It //p' man/qdisk-safety.7 >"$dir/man"
+same properties_in_qdisk_proof_7_have_tests man "$dir/man" properties.txt "$dir/listed"
+sed -n '/^\.Sh EXCEPTIONS/,/^\.Sh /s/^\.It //p' man/qdisk-proof.7 >"$dir/man"
 sed -n 's/^\sX(\(.*\)).*/\1/p' tests/sim/exceptions.h | tr _ - >"$dir/listed"
-same exceptions_of_the_simulator_are_in_qdisk_safety_7 man "$dir/man" exceptions.h "$dir/listed"
+same exceptions_of_the_simulator_are_in_qdisk_proof_7 man "$dir/man" exceptions.h "$dir/listed"
 
 # ---- The index in qdiskd/README ----
 
@@ -387,16 +387,16 @@ grep -F "X(EVENT_" qdiskd/tools/incident/event_kind.h | cut -d \" -f 2 >"$dir/ev
 grep -vxFf "$dir/events" "$dir/evaluated" | diff - <(echo last-heartbeat) |
 	none evaluated_events_are_documented
 
-# ---- The trusted code in qdisk-safety(7) ----
+# ---- The trusted code in qdisk-proof(7) ----
 
 # paths_man SUBSECTION: print the paths that the subsection lists, relative to the top directory.
 paths_man() {
-	sed -n "/^\.Ss $1\$/,/^\.Ss /s/^\.It Pa //p" man/qdisk-safety.7 | tr -s ' ,' '\n' |
+	sed -n "/^\.Ss $1\$/,/^\.Ss /s/^\.It Pa //p" man/qdisk-proof.7 | tr -s ' ,' '\n' |
 		sed 's|^|qdiskd/|; s|^qdiskd/\.\./||'
 }
 paths_man 'Code that reports a node as fenced' >"$dir/listed"
 paths_man 'Trusted code' | cat - "$dir/listed" | while read -r f; do
-	[ -e "$f" ] || echo "qdisk-safety(7) lists $f, which does not exist"
+	[ -e "$f" ] || echo "qdisk-proof(7) lists $f, which does not exist"
 done | none trusted_code_exists
 
 # A file may report a node as fenced if it names a successful result, passes a result on, or sets
@@ -409,7 +409,7 @@ grep -rlP --include='*.c' --exclude-dir=guard "$reports" qdiskd cman-shim mkqdis
 # These files only record or display a result, and no decision depends on them.
 printf 'qdiskd/%s\n' core/protocol/{own_slot,logmsg}.c tools/incident/timeline.c daemon/status/json.c >"$dir/exempt"
 cat "$dir/listed" "$dir/exempt" | grep -vxFf - "$dir/reporting" |
-	sed 's/$/ may report a node as fenced, but qdisk-safety(7) does not list it/' |
+	sed 's/$/ may report a node as fenced, but qdisk-proof(7) does not list it/' |
 	none code_that_reports_fencing_is_listed
 grep -vxFf "$dir/reporting" "$dir/exempt" | sed 's/$/ is exempt, but was not found by the search/' |
 	none exemptions_from_that_list_are_needed

@@ -5,7 +5,7 @@
  * It casts and withdraws the vote at random, asks for grants and claims survivor leases whatever the
  * election says, skips heartbeats, and ignores the rules' requests to self-fence or to kill
  * corosync. It also announces and renounces outage mode, releases its peer and fences at any time.
- * It leaves alone what qdisk-safety(7) lists as trusted: the results of
+ * It leaves alone what qdisk-proof(7) lists as trusted: the results of
  * fencing, and the watchdog. The checker reports only no-split-brain in such a run. */
 #include "sim.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The property no-false-fencing: a node is not fenced, evicted or reset if it has shown that it is
- * alive within the last eviction_timeout. qdisk-safety(7) defines the property and its
+ * alive within the last eviction_timeout. qdisk-proof(7) defines the property and its
  * exceptions. The property no-eviction-of-silent-member has the same exceptions, and is checked here
  * too, as is no-unrequested-reset. */
 #include "sim.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The property no-mutual-fencing of qdisk-safety(7).
+/* The property no-mutual-fencing of qdisk-proof(7).
  *
  * A fence device carries out a command even if the requester has lost its power meanwhile. Two nodes
  * therefore fence each other as soon as one sends a command while the other's is under way. */

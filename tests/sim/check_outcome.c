@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The properties one-side-survives, switch-restart-resets-no-node and eventual-takeover of
- * qdisk-safety(7). They concern what qdiskd and Pacemaker do together, in the kind "real". */
+ * qdisk-proof(7). They concern what qdiskd and Pacemaker do together, in the kind "real". */
 #include "sim.h"
 
 /* A takeover that has been due for this long will not happen. The time covers a failed turn of every

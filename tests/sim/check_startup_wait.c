@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The property no-early-start of qdisk-safety(7).
+/* The property no-early-start of qdisk-proof(7).
  *
  * The checker does not ask a daemon whether it waits. It follows the corosync processes, their
  * memberships, the blocks that the disk has delivered to each machine, and the confirmations. */

@@ -30,7 +30,7 @@ static unsigned property_index(const char *name)
 	return i;
 }
 
-/* Return the name as in qdisk-safety(7). The next call overwrites it. */
+/* Return the name as in qdisk-proof(7). The next call overwrites it. */
 static const char *exception_name(unsigned x)
 {
 #define IDENTIFIER(name) #name,

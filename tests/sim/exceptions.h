@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The exceptions to the properties. qdisk-safety(7) defines them under EXCEPTIONS, where the names have
+/* The exceptions to the properties. qdisk-proof(7) defines them under EXCEPTIONS, where the names have
  * hyphens instead of underscores. */
 #ifndef TEST_SIM_EXCEPTIONS_H
 #define TEST_SIM_EXCEPTIONS_H

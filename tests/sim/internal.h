@@ -264,7 +264,7 @@ void sim_check_fence_requested(struct sim_world *w, const struct sim_node *maste
 /** Report a violation as sim_fail() does, but only count it if one of these exceptions covers it. */
 void sim_fail_unless(struct sim_world *w, sim_exceptions exceptions, const char *name,
 		     uint32_t node_id, const char *text);
-/** Return the set with the exception that has this name in qdisk-safety(7), or the empty set. */
+/** Return the set with the exception that has this name in qdisk-proof(7), or the empty set. */
 sim_exceptions sim_exception_named(const char *name);
 void sim_usage_add(struct sim_usage *sum, struct sim_usage one);
 /** Add the exceptions that the run has needed to the totals. Call this at its end. */

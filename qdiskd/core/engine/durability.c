@@ -5,7 +5,7 @@
  * A storage target may acknowledge an ordinary write from a volatile cache and lose it later. The
  * slot then reverts to an earlier block. That is harmless only if the earlier block differs from
  * the lost one in nothing but the heartbeat, and if every peer has seen a recent heartbeat. Every
- * other write is made durable. See the assumption atomic-sector-io in qdisk-safety(7),
+ * other write is made durable. See the assumption atomic-sector-io in qdisk-proof(7),
  * "ASSUMPTIONS".
  */
 #include <string.h>

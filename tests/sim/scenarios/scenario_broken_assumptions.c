@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios that break an assumption of qdisk-safety(7). Two partitions then become quorate, and
+/* Scenarios that break an assumption of qdisk-proof(7). Two partitions then become quorate, and
  * qdiskd cannot prevent that. The checker must recognize the broken assumption and report nothing,
  * so that every failing seed means a defect. */
 #include "../sim.h"
