@@ -28,16 +28,15 @@ repository() { git --git-dir=.git --no-optional-locks -c core.quotePath=false -c
 all_files() { find . \( -path ./build -o -path ./.git -o -path ./$manifest \) -prune -o ! -type d -printf '%P\n' | sort; }
 timestamp() { date -d "@$time" +%Y%m%d%H%M%S; }
 
-# A release is the commit that changes qdiskd/VERSION. A clone of depth 1 does not show what its
-# commit has changed, so the release's tag is accepted too.
-head_is_release() {
-	local parent previous=
-	[ -z "$(repository tag --points-at HEAD "v$release")" ] || return 0
-	for parent in $(repository log -1 --format=%P); do
-		previous=$(repository show "$parent:qdiskd/VERSION" 2> /dev/null) || return 1
-		[ "$previous" != "$release" ] || return 1
-	done
-	[ -n "$previous" ]
+# Print the version of HEAD. For dpkg and rpm, "~" sorts below the release and "+" above it.
+head_version() {
+	if [ -n "$(repository tag --points-at HEAD "v$release")" ]; then
+		echo "$release"
+	elif [ -n "$(repository tag --merged HEAD "v$release")" ]; then
+		echo "$release+$snapshot"
+	else
+		echo "$release~$snapshot"
+	fi
 }
 
 from_clone() {
@@ -48,8 +47,7 @@ from_clone() {
 	# A rebase creates several commits in one second.
 	serial=$(repository rev-list --count --max-age="$time" HEAD)
 	snapshot=$(timestamp).$serial.g${commit:0:7}
-	version=$release
-	head_is_release || version=$release+$snapshot
+	version=$(head_version)
 	modified=$(repository status --porcelain --untracked-files=no)
 	repository ls-files > "$dir/files"
 	repository ls-files --others --exclude-standard > "$dir/others"
@@ -70,7 +68,7 @@ from_export() {
 	all_files > "$dir/files"
 	time=$(xargs -d '\n' stat -c %Y -- < "$dir/files" | sort -n | tail -n 1)
 	snapshot=$(timestamp).0.export
-	version=$release+$snapshot
+	version=$release~$snapshot
 	modified=
 }
 
@@ -101,7 +99,10 @@ else
 	from_export
 fi
 if [ -n "$modified" ]; then
-	version=$release+$snapshot.dirty
+	case $version in
+	"$release" | "$release"+*) version=$release+$snapshot.dirty ;;
+	*) version=$release~$snapshot.dirty ;;
+	esac
 	echo "make dist: the archive includes your local changes, so its version ends in .dirty" >&2
 fi
 if [ -s "$dir/others" ]; then

@@ -52,7 +52,7 @@ $(deb_dir)/build.log: dsc
 release_dir := build/release
 release-files: dist
 	$(Q)[ '$(TAG)' = 'v$(package_version)' ] || \
-		{ echo 'TAG is "$(TAG)", but these sources have the version $(package_version). Tag the commit that sets qdiskd/VERSION.' >&2; exit 1; }
+		{ echo 'TAG is "$(TAG)", but these sources have the version $(package_version). Check out the tag, which must match qdiskd/VERSION.' >&2; exit 1; }
 	$(Q)rm -rf $(release_dir) && mkdir -p $(release_dir) && cp $(dist_archive) $(release_dir)
 	$(Q)for f in build/packages/*/*_$(package_version)-1~*.deb; do \
 		cp "$$f" $(release_dir)/"$$(basename "$$f" | tr '~' .)" || exit; done

@@ -30,6 +30,9 @@ commit() {
 		latest=$(version origin) && versions+=("$latest") || exit 99
 }
 
+# tag RELEASE: tag the latest commit, and append its new version to the array "versions".
+tag() { git -C origin tag -am release "v$1" && latest=$(version origin) && versions+=("$latest") || exit 99; }
+
 # ascending VERSION...: both package managers must consider each version newer than the one before.
 ascending() {
 	while [ $# -gt 1 ]; do
@@ -39,11 +42,15 @@ ascending() {
 	done
 }
 
-release_needs_no_tag() { [ "$latest" = 1.9.0 ] && clone --depth 2 && same_archive; }
-release_without_history_is_a_snapshot() { clone --depth 1 && ascending 1.9.0 "$(version tree)" 1.9.1; }
-tag_identifies_release_without_history() { git -C origin tag v1.9.0 && clone --depth 1 && same_archive; }
+untagged_commit_sorts_below_the_release() { ascending 1.8.0 "$latest" "$latest.dirty" 1.9.0; }
+tag_identifies_release_without_history() { [ "$latest" = 1.9.0 ] && clone --depth 1 && same_archive; }
+commit_before_the_tag_keeps_its_version() {
+	clone && git -C tree checkout -q HEAD^ && [ "$(version tree)" = "${versions[-3]}" ]
+}
+clone_without_the_tag_sorts_below_the_release() { clone --no-tags && ascending 1.8.0 "$(version tree)" 1.9.0; }
 edited_release_is_a_snapshot() { unpack && echo edit > tree/file && ascending 1.9.0 "$(version tree)" 1.9.1; }
 shallow_clone_gives_the_same_archive() (umask 077 && clone --depth 1 --no-tags && TZ=EAST-14 same_archive)
+full_clone_gives_the_same_archive() { clone && same_archive; }
 unpacked_archive_gives_the_same_archive() { unpack && touch tree/file && same_archive; }
 
 clone_of_another_user_is_read_but_not_changed() {
@@ -62,23 +69,29 @@ untracked_file_is_left_out_and_named() {
 
 export_is_a_snapshot() {
 	rm -rf tree && git -C origin archive --prefix=tree/ HEAD | tar -x &&
-		ascending "${versions[-2]}" "$(version tree)" 1.9.1 && packed file | cmp - origin/file
+		ascending 1.8.0 "$(version tree)" 1.9.0 && packed file | cmp - origin/file
 }
 bad_version_is_rejected() { clone && echo 2.0-rc1 > tree/qdiskd/VERSION && ! version tree && grep -q qdiskd/VERSION log; }
 
 checks() { for name; do check "$name" "$name"; done; }
 
 git init -q -b main origin && echo /build/ > origin/.gitignore || exit 99
-versions=(1.8.0)
+versions=()
 commit 1.8.0 2020-01-01T10:00:00Z
+tag 1.8.0
+commit 1.9.0 2020-01-02T09:00:00Z
 commit 1.9.0 2020-01-02T10:00:00Z
-checks release_needs_no_tag release_without_history_is_a_snapshot tag_identifies_release_without_history \
-	edited_release_is_a_snapshot
+checks untagged_commit_sorts_below_the_release shallow_clone_gives_the_same_archive
+check edit_before_the_tag_is_marked_in_clone edit_is_packed_and_marked clone
+check edit_before_the_tag_is_marked_in_archive edit_is_packed_and_marked unpack
+tag 1.9.0
+checks tag_identifies_release_without_history commit_before_the_tag_keeps_its_version \
+	clone_without_the_tag_sorts_below_the_release edited_release_is_a_snapshot
 
 # Several commits in one second are followed by a later one whose local time is earlier.
 for _ in 1 2 3 4 5 6; do commit 1.9.0 2020-01-02T10:00:00Z; done
 commit 1.9.0 2020-01-02T03:00:00-0800
-checks shallow_clone_gives_the_same_archive unpacked_archive_gives_the_same_archive \
+checks full_clone_gives_the_same_archive unpacked_archive_gives_the_same_archive \
 	clone_of_another_user_is_read_but_not_changed export_is_a_snapshot bad_version_is_rejected
 for name in {edit,deletion}_is_packed_and_marked untracked_file_is_left_out_and_named; do
 	check "${name}_in_clone" "$name" clone
@@ -88,7 +101,9 @@ done
 versions+=("$latest.dirty")
 commit 1.9.0 2020-02-01T10:00:00Z
 commit 1.9.1 2020-03-01T10:00:00Z
+tag 1.9.1
 commit 1.9.1 2020-04-01T10:00:00Z
 commit 1.10.0 2020-05-01T10:00:00Z
+tag 1.10.0
 check snapshots_sort_between_releases ascending "${versions[@]}"
 tap_done
