@@ -462,6 +462,7 @@ grep -oE '\b(qdiskd|include|man|tests|heuristics|mkqdisk|cman-shim)/[A-Za-z0-9_*
 env -u MAKEFLAGS make -pn help | sed -n 's/^\.PHONY: //p' | tr ' ' '\n' >"$dir/targets"
 env -u MAKEFLAGS make -s help | sed -n 's/^  \([a-z][^ ]*\) .*/\1/p' >"$dir/help"
 same make_help_lists_exactly_the_targets "make help" "$dir/help" "the makefiles" "$dir/targets"
+env -u MAKEFLAGS make -s help | grep -E '.{81}' | none make_help_fits_into_80_columns
 # A command is quoted, or is at the start of an indented line of a README. Messages may also begin
 # with the verb "make".
 {
