@@ -446,6 +446,6 @@ help:
 	@echo '  soak            run all long tests; many hours; SOAK= selects:'
 	@echo '                    model sample sim memory cman random tasks days everyday'
 	@echo '                    pairs planned rounds reproducible sbuild debian12'
-	@echo '                    installed12 installed13'
+	@echo '                    unstable installed12 installed13'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

@@ -273,7 +273,7 @@ define whole_soak
 	$(call parts,soak,tasks days everyday pairs planned)
 	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
 	$(Q)$(submake) soak SOAK=rounds TESTS="$(with_races)"
-	$(call parts,soak,reproducible sbuild)
+	$(call parts,soak,reproducible sbuild unstable)
 	$(Q)$(submake) check-debian13
 	$(call parts,soak,debian12 installed12 installed13)
 endef
@@ -384,12 +384,14 @@ define soak_reproducible
 	$(Q)$(run) -t 3600 tests/system/machines/reproducible.sh
 endef
 
-# Build the source package with sbuild: on Debian unstable, on a 32-bit machine, and as a cross build.
-define soak_sbuild
+# $(call with_sbuild,BUILD...): build the source package as a distribution would.
+define with_sbuild
 	$(Q)tests/lib/tools/packages.sh --sbuild
 	$(Q)$(submake) dsc
-	$(Q)$(as_root) TESTS_TELL=1 $(run) -t 7200 tests/system/machines/sbuild.sh
+	$(Q)$(as_root) tests/system/machines/sbuild.sh $(1)
 endef
+soak_sbuild = $(call with_sbuild,32bit cross)
+soak_unstable = $(call with_sbuild,unstable)
 
 soak_debian12 = $(call on_debian,bookworm)
 

@@ -24,8 +24,10 @@ jobs:
           - check-debian13
           - check-release
           - soak-vm
-          - service SERVICE_KINDS=add
-          - service SERVICE_KINDS=conf
+          - service SERVICE_KINDS=add CASES=all
+          - service SERVICE_KINDS=add WORK=all
+          - service SERVICE_KINDS=conf CASES=all
+          - service SERVICE_KINDS=conf WORK=all
           - soak SOAK=rounds ROUNDS=1
           - soak SOAK=everyday
           - soak SOAK=model
@@ -36,6 +38,7 @@ jobs:
           - soak SOAK=planned SEED=1
           - soak SOAK=reproducible
           - soak SOAK=sbuild
+          - soak SOAK=unstable
           - soak SOAK=debian12
           - soak SOAK=installed12
           - soak SOAK=installed13
@@ -70,7 +73,13 @@ jobs:
       - name: Install the packages
         run: tests/lib/tools/packages.sh --all
       - name: Run the suite
+        id: suite
         run: make ${{ matrix.make }}
+        # Debian unstable can break a build without any commit, so that failure is only a warning.
+        continue-on-error: ${{ matrix.make == 'soak SOAK=unstable' }}
+      - name: Warn about a tolerated failure
+        if: steps.suite.outcome == 'failure'
+        run: echo '::warning::The build on Debian unstable has failed.'
       - name: Pack the logs of failed tests, including those that passed when run again
         if: always()
         run: >-
