@@ -237,8 +237,12 @@ pacemaker() {
 	PACEMAKER=yes
 	row_long "Pacemaker hangs on the master for 30 s" nothing master pacemaker_hangs master 30
 	row_long "Pacemaker hangs on all nodes for 30 s" nothing - pacemaker_hangs all 30
-	# The test limits memory with cgroup v1.
-	[ ! -d /sys/fs/cgroup/memory ] || row_long "processors busy, memory short for $((5 * minute)) s" nothing - memory_short_too $((5 * minute))
+	local name="processors busy, memory short for $((5 * minute)) s"
+	if [ -d /sys/fs/cgroup/memory ]; then
+		row_long "$name" nothing - memory_short_too $((5 * minute))
+	else
+		skip "$name" "the kernel offers no memory controller of cgroup v1"
+	fi
 }
 
 three_nodes() {
