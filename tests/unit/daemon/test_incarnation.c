@@ -17,6 +17,7 @@ enum { FAILED_ONE = 5, NEXT_ONE = 6 }; /* incarnations of n2 */
 static struct daemon d;
 static struct qd_peer *const n2 = &d.engine.state.peer[1];
 static bool agent_runs, dropped, left_off, news_only;
+static bool same_methods, is_retry;
 static unsigned agents_started, checks_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
 static bool credited_first_hand;
@@ -45,6 +46,8 @@ void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incar
 int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen)
 {
 	(void)f, (void)node_id;
+	same_methods = seen->same_methods;
+	is_retry = seen->is_retry;
 	left_off = seen->leave_off;
 	news = FENCE_NEWS_NONE;
 	assert_true(!agent_runs || news_only);
@@ -343,6 +346,29 @@ CASE(caller_fences_a_dead_node_that_the_master_has_not_evicted, follower, n2->de
      replies("fence n2 5", "yours "))
 CASE(caller_does_not_fence_without_quorum, follower, d.engine.state.cs.quorate = false,
      replies("fence n2 5", "later "))
+
+static void attempt_begins(uint32_t attempt)
+{
+	agent_runs = false;
+	n2->fence_attempts = attempt;
+	fencing_request(&d, 2, FAILED_ONE);
+}
+
+/* A retry does not wait for Pacemaker, whose fence_qdisk may be running the methods. */
+CASE(first_attempt_is_no_retry, setup, attempt_begins(1), assert_false(is_retry), attempt_begins(2),
+     assert_true(is_retry))
+
+TEST(pacemaker_is_skipped_only_if_it_would_run_the_same_methods, follower)
+{
+	attempt_begins(1);
+	assert_false(same_methods);
+	d.pacemaker.survey.only_fence_qdisk = true;
+	attempt_begins(1);
+	assert_true(same_methods);
+	d.config.node[0].method_count = 0;
+	attempt_begins(1);
+	assert_false(same_methods);
+}
 
 /* ---- Fenced nodes that return without qdiskd ---- */
 

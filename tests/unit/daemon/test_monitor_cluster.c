@@ -79,6 +79,13 @@ TEST(problems_of_two_nodes_begin_and_end_separately, setup)
 	expect(5, "fence-device-up/3 ");
 }
 
+TEST(freeze_with_three_nodes_is_logged, setup)
+{
+	d.snapshot.pacemaker.cluster.freezes = true;
+	expect(5, "-/1 ");
+	has(last_text, "freeze with more than two nodes");
+}
+
 TEST(problem_that_ends_within_its_delay_is_not_logged, setup)
 {
 	for (int i = 0; i < 2; i++) {
