@@ -201,14 +201,14 @@ parts = $(foreach p,$(2),$(or $($(1)_$p),$(error "make $(1)" has no part "$p"; s
 TESTS :=
 SOAK :=
 LINT :=
-DEMO := quorum
+DEMO :=
 BENCH := main
 
 include tests/tests.mk tests/fuzz/fuzz.mk
 
 .PHONY: demo
 demo:
-	$(call parts,demo,$(DEMO))
+	$(call parts,demo,$(or $(DEMO),quorum))
 define demo_quorum
 	$(Q)tests/lib/tools/packages.sh --demo
 	$(Q)$(build) all $(addprefix $T/rig/,sampler split_brain_check mono nodereboot faultlun) \
