@@ -84,7 +84,7 @@ jobs:
         if: always()
         run: >-
           tar -czf logs.tar.gz --ignore-failed-read --exclude='*.img'
-          /tmp/qdisk-failed.* /tmp/qdisk-lab.* build/service build/fuzz/found
+          /tmp/qdisk-failed.* /tmp/qdisk-lab.* build/service build/fuzz/found build/installed/*/*.log
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -124,7 +124,8 @@ guest_run() {
 	local processor=(-accel tcg -icount 'shift=0,sleep=off' -rtc clock=vm)
 	! has_kvm || processor=(-accel kvm -cpu host -smp 2)
 	printf '%s\n' "$1" > "$guest/command"
-	setpriv --pdeathsig TERM qemu-system-x86_64 "${processor[@]}" -display none -nodefaults -no-reboot \
+	setpriv --pdeathsig TERM timeout --foreground 5h \
+		qemu-system-x86_64 "${processor[@]}" -display none -nodefaults -no-reboot \
 		-M pc,nvdimm=on -m 3G,slots=1,maxmem=16G -device virtio-rng-pci \
 		-object "memory-backend-file,id=disk,share=on,mem-path=$guest/disk.img,size=6G" -device nvdimm,memdev=disk \
 		-kernel "$guest/vmlinuz" -initrd "$guest/initrd" \

@@ -30,7 +30,7 @@ user_types() {
 	grep -aE '^(job: Debian|installing:|skip |rerun )|[0-9]+ failed, ' "$output" | sed 's/^/# /'
 	check "succeeds: $1" output_has '^job: status 0$'
 	check "changes only packages: $1" output_has '^job: nothing has changed$'
-	[ "$tap_failed" = "$failed_before" ] || tail -n 60 "$output" | sed 's/^/# /'
+	[ "$tap_failed" = "$failed_before" ] || tail -n 60 "$guest/console" "$output" | sed 's/^/# /'
 }
 
 # Debian's kernels have every feature that the tests use.
@@ -45,7 +45,7 @@ readme_follow() {
 	check check_skips_only_long_tests only_long_tests_were_skipped
 	[ "$access" = sudo ] || return 0
 	user_types 'make demo DEMO=failover'
-	user_types "echo 'fail n1 cable; until show | grep from.n2; do sleep 5; done' | make playground"
+	user_types "echo 'fail n1 cable; for _ in {1..60}; do show | grep from.n2 && break; sleep 5; done' | make playground"
 	check playground_moves_its_service output_has 'answers from n2'
 }
 
