@@ -15,14 +15,14 @@ cp "$BUILD/fence_qdisk" "$tmp/sbin"
 # node N COMMAND...: run the command on node N, which has its own host name, address and files.
 node() {
 	local d=$tmp/n$1
-	mkdir -p "$d"/{etc,lib,sbin}{,-work}
+	mkdir -p "$d"/{etc,sbin}{,-work} "$d"/lib/{corosync,pacemaker/cib}
 	# shellcheck disable=SC2016 # expanded inside
 	timeout -k 5 600 unshare --net --mount --uts bash -ec 'd=$0 n=$1; shift
 		hostname "n$n"
 		ip link set lo up
 		ip addr add "10.99.0.$n/24" dev lo
 		mount -t overlay etc -o "lowerdir=/etc,upperdir=$d/etc,workdir=$d/etc-work" /etc
-		mount -t overlay lib -o "lowerdir=/var/lib,upperdir=$d/lib,workdir=$d/lib-work" /var/lib
+		mount --bind "$d/lib" /var/lib
 		mount -t overlay sbin -o "lowerdir=$d/../sbin:/usr/sbin,upperdir=$d/sbin,workdir=$d/sbin-work" /usr/sbin
 		export CIB_file=/var/lib/pacemaker/cib/running.xml
 		mount -t tmpfs log /var/log

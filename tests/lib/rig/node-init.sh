@@ -17,6 +17,10 @@ for d in etc var usr; do
 	mount -t overlay "rig-$d" -o "lowerdir=/$d,upperdir=$D/$d.up,workdir=$D/$d.wk" "/$d"
 done
 
+# Replace the directories that node_create has hidden, and that the daemons expect to exist.
+mkdir -p /var/lib/corosync
+! id hacluster > /dev/null 2>&1 || install -d -o hacluster -g haclient -m 750 /var/lib/pacemaker/cib
+
 # Volatile directories, empty after each boot.
 mount -t tmpfs -o mode=755 run /run
 mkdir -p /run/lock /run/corosync /run/cluster

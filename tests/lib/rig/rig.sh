@@ -278,12 +278,12 @@ power_start() {
 }
 
 node_create() {
-	local D=$RIG_ST/n$1
-	# Create corosync's state directory too: since corosync 3.1.10, only its systemd unit does
-	# so.
-	mkdir -p "$D/usr.up/sbin" "$D/etc.up/corosync" "$D/etc.up/cluster" "$D/var.up/lib/corosync"
-	# This overlayfs whiteout hides the host's record of its own quorum disk from the node.
-	mknod "$D/var.up/lib/qdisk" c 0 0
+	local D=$RIG_ST/n$1 path
+	mkdir -p "$D/usr.up/sbin" "$D"/etc.up/{corosync,cluster} "$D"/var.up/{lib/pacemaker,log}
+	# The host may belong to a cluster itself. These overlayfs whiteouts hide that cluster's state.
+	for path in etc.up/qdisk var.up/lib/{corosync,pacemaker/cib,qdisk} var.up/log/cluster; do
+		mknod "$D/$path" c 0 0
+	done
 	echo off > "$D/power"
 	echo br0 > "$D/bridge"
 	[ -z "$RIG_CGROUP" ] || mkdir -p "$RIG_CGROUP/n$1"
