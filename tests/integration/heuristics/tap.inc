@@ -8,6 +8,13 @@ here=$(cd "$(dirname "$0")" && pwd)
 top=${here%/tests/integration/heuristics}
 # shellcheck source=tests/lib/rig/privileges.sh
 . "$top/tests/lib/rig/privileges.sh"
+
+# "ip netns" would leave a mount on /run/netns behind, so the script gets a private one.
+if is_privileged; then
+	[ "${1:-}" = inside ] || exec unshare --mount "$0" inside
+	mkdir -p /run/netns && mount -t tmpfs netns /run/netns || exit 1
+fi
+
 dir=$(mktemp -d)
 clean="env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
 test_count=0 failed=0
