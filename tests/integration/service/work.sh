@@ -32,7 +32,6 @@
 # shellcheck source=tests/integration/service/truth.inc
 . "$RIG_DIR/../../integration/service/truth.inc"
 RIG_PROGRAMS+=" fetch pulse"
-RIG_LIMIT=${RIG_LIMIT:-2400}
 cluster_enter "$@"
 
 POWER_WAIT=0 TRANSPORT=knet

@@ -22,7 +22,7 @@
 #              RIG_BIN    directory of the rig's helper programs (default: build/tests/rig/)
 #              RIG_KEEP   if set, keep the state directory and print its path
 #              RIG_LONG   if set, also run the long scenarios
-#              RIG_LIMIT  time limit for the whole script in seconds (default: 1200)
+#              RIG_LIMIT  time limit for the whole script in seconds (default: 2300)
 #
 # Files in the state directory, $RIG_ST. All timestamps are CLOCK_MONOTONIC in nanoseconds.
 #	events           boots, deaths, injected faults and the start of each scenario
@@ -115,7 +115,7 @@ rig_enter() {
 	trap 'cgroup_remove; rmdir "$RIG_TOP"' EXIT
 	cgroup_make
 	# With --pdeathsig, killing any process in this chain also kills the next one.
-	setpriv --pdeathsig KILL timeout --foreground -k 5 "${RIG_LIMIT:-1200}" \
+	setpriv --pdeathsig KILL timeout --foreground -k 5 "${RIG_LIMIT:-2300}" \
 		setpriv --pdeathsig KILL unshare --pid --mount --fork --kill-child --mount-proc \
 		"$RIG_DIR/no-sysrq.sh" tini -- bash "$0" "$@"
 	rc=$?

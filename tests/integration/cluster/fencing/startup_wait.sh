@@ -7,7 +7,6 @@
 # shellcheck disable=SC2046	# lists of nodes
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
-export RIG_LIMIT=${RIG_LIMIT:-2300}
 cluster_enter "$@"
 kinds_choose none
 
