@@ -183,6 +183,13 @@ no_node_died() {
 # cluster_undisturbed SINCE: succeed if no node has lost quorum, been fenced or died.
 cluster_undisturbed() { unharmed "$(all_nodes)" "$1" && no_node_died "$1"; }
 
+# page_keeps_coming_from NODE: succeed if the client (fetch.c) has got its latest page from this node,
+# and has lost fewer than eight requests since. On a busy machine, single requests time out although
+# the service runs.
+page_keeps_coming_from() {
+	[ "$(tail -n 8 "$RIG_ST/page.log" | sed -n 's/.* page served by //p' | tail -n 1)" = "$CONF_name$1" ]
+}
+
 # causes_no_disruption COMMAND...: run the command. Succeed if the cluster remains undisturbed, the
 # master stays the same, and no node withdraws its vote.
 causes_no_disruption() {

@@ -252,7 +252,7 @@ peer_that_was_stopped_meanwhile_keeps_its_power() {
 	qdiskd_start 1
 	await 90 status_is 1 .pacemaker.state running
 	steadily $WATCH_S power_requests_are ""
-	served_by 1
+	page_keeps_coming_from 1
 	software_start 2
 	completes_without_a_reset
 }

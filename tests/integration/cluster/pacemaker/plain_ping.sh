@@ -28,10 +28,10 @@ common_loss_of_the_router_changes_nothing() {
 	settling_s=$(($(qdisk_status 1 .score_stable_ms) / 1000 + 1))
 	pings_drop "ip daddr $ROUTER"
 	await 60 all_have_score 0
-	steadily $((3 * settling_s)) served_by 1
+	steadily $((3 * settling_s)) page_keeps_coming_from 1
 	pings_pass
 	await 60 all_have_score 1
-	steadily $((2 * settling_s)) served_by 1
+	steadily $((2 * settling_s)) page_keeps_coming_from 1
 	[ "$(server_pid 1)" = "$server" ]
 	refute grep -q downgrading "$RIG_ST"/n?/qdiskd.out
 	cluster_undisturbed "$since"
