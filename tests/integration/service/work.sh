@@ -102,10 +102,13 @@ harm_print() {
 }
 
 # fencings_expect SINCE SINCE_MS: 'why' may report any fencing that a BMC was asked for in a step.
+# For a node that is already off, the agent asks only to switch it on.
 fencings_expect() {
 	local n
-	awk -v since="$1" '$1 >= since && $4 == "asked" { print substr($2, 2) }' \
-		"$RIG_ST"/{events,fence.log} | while read -r n; do
+	awk -v since="$1" '
+		$1 < since { next }
+		$4 == "asked" { print substr($2, 2) }
+		$2 == "on" { print substr($3, 2) }' "$RIG_ST"/{events,fence.log} | while read -r n; do
 		truth_expect 'unknown|fence-request|fence-decision?' "$n" "$2"
 	done
 }
