@@ -21,7 +21,7 @@ result() {
 	[ -z "$2" ] || fenced="pcmk-$2 was fenced once."
 	await 180 page_from "$1"
 	[ -z "$2" ] || await 60 fenced_once "$2" "$since"
-	steadily 1 page_keeps_coming_from "$1"
+	steadily 4 page_keeps_coming_from "$1"
 	away=$(page_downtime_ms "$since")
 	mounts_never_overlap "$since"
 	fenced_only "$2"

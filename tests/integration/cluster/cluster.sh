@@ -185,7 +185,7 @@ cluster_undisturbed() { unharmed "$(all_nodes)" "$1" && no_node_died "$1"; }
 
 # page_keeps_coming_from NODE: succeed if the client (fetch.c) has got its latest page from this node,
 # and has lost fewer than eight requests since. On a busy machine, single requests time out although
-# the service runs.
+# the service runs. Eight timeouts take 2.4 seconds, so a caller must watch for longer to see a hang.
 page_keeps_coming_from() {
 	[ "$(tail -n 8 "$RIG_ST/page.log" | sed -n 's/.* page served by //p' | tail -n 1)" = "$CONF_name$1" ]
 }

@@ -34,7 +34,7 @@ moved() {
 	await 30 fenced_times 1 "$1" "$2"
 	mounted_on 2
 	[ "$(mounts_count "$1")" = 1 ]
-	steadily 1 page_keeps_coming_from 2
+	steadily 4 page_keeps_coming_from 2
 	rig_repair
 	cluster_restore
 	for when in now later; do
@@ -49,7 +49,7 @@ fenced_times() { [ "$(fence_count "$1" "$2")" = "$3" ]; }
 # stayed SINCE: pcmk-1 must have served the page throughout, and pcmk-2 must have been fenced once.
 stayed() {
 	await 120 fenced_once 2 "$1"
-	steadily 2 page_keeps_coming_from 1
+	steadily 4 page_keeps_coming_from 1
 	diag "the page was away for $(page_downtime_ms "$1") ms"
 	rig_repair
 	cluster_restore

@@ -37,7 +37,7 @@ owner_of_the_service_wins_the_split() {
 	path_cut 1 2
 	path_cut 2 1
 	await 120 fenced_once 2 "$since"
-	steadily 1 page_keeps_coming_from 1
+	steadily 4 page_keeps_coming_from 1
 	[ "$(fence_count 1 "$since")" = 0 ]
 	page_stays_from 1 "$since"
 	path_restore 1 2
