@@ -68,7 +68,7 @@ intended_difference() {
 	[[ $2 != request_without_qdiskd:*:3:???? ]] || echo "restarts downtime: a DC without qdiskd lacks the vote, and stops the services"
 	[ "$1" = conf ] || return 0
 	case $2 in
-	short_pause,5:1:1:*) echo "restarts: $tko" ;;
+	short_pause,5:1:1:2:fast) echo "restarts: $tko" ;;
 	short_pause,5:2:2:*) echo "downtime: $tko" ;;
 	short_cable_with_disk,*) echo "restarts resets downtime: $tko" ;;
 	link_to_room_with_disk,*) echo "downtime: $tko" ;;
