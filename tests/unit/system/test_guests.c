@@ -7,13 +7,16 @@
 
 #include <stddef.h>
 #include <stdio.h>
+#include <sys/fsuid.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include "../test.h"
 
 #define NO_LRM "/nonexistent/pve-ha-lrm.pid"
+#define NOBODY 65534
 
 /* Return a socket with the abstract address that LXC gives to the container PREFIX<process ID>. */
 static int container_start(const char *prefix)
@@ -36,15 +39,35 @@ static void no_guests(void)
 		SKIP("this machine runs guests");
 }
 
-TEST(container_counts_only_while_it_runs_and_only_if_its_name_is_a_number, no_guests)
+TEST(container_counts_only_while_it_runs_and_only_if_its_name_is_a_number)
 {
-	const int foreign = container_start("web");
-	int guest;
+	int foreign, guest;
 
+	if (geteuid() != 0)
+		SKIP(NEEDS_PRIVILEGES);
+	no_guests();
+	foreign = container_start("web");
 	is(guests_find(NO_LRM), QD_GUESTS_NONE);
 	guest = container_start("");
 	is(guests_find(NO_LRM), QD_GUESTS_UNMANAGED);
 	is(close(guest), 0);
 	is(guests_find(NO_LRM), QD_GUESTS_NONE);
 	is(close(foreign), 0);
+}
+
+/* A new socket belongs to the file system user ID, which only root can change. */
+TEST(socket_of_an_ordinary_user_is_no_guest)
+{
+	struct stat st;
+	int forged;
+
+	no_guests();
+	(void)setfsuid(NOBODY);
+	forged = container_start("");
+	(void)setfsuid(geteuid());
+	is(fstat(forged, &st), 0);
+	if (st.st_uid == 0)
+		SKIP("this user namespace has no user but root");
+	is(guests_find(NO_LRM), QD_GUESTS_NONE);
+	is(close(forged), 0);
 }
