@@ -110,7 +110,7 @@ scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdi
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
-libcman_also := qdiskd/io/system/thread.c
+libcman_also := $(addprefix qdiskd/io/system/,thread.c ipc_owner.c unix_sockets.c)
 archive_src := $(filter-out $(foreach p,$(programs),$($p_main)) $(libcman_src), \
 	$(sort $(wildcard qdiskd/*/*.c qdiskd/*/*/*.c mkqdisk/*.c cman-shim/*/*.c)))
 

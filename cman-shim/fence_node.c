@@ -16,6 +16,7 @@
 #include "core/check/config_check.h"
 #include "io/config/config.h"
 #include "io/fence/session.h"
+#include "io/system/ipc_owner.h"
 #include "daemon/status/server.h"
 #include "tools/agents/fence_client.h"
 #include "libcman.h"
@@ -51,10 +52,13 @@ static bool cluster_query(struct job *job)
 {
 	cman_handle_t cman = cman_init(NULL);
 	cman_node_t self = { .cn_nodeid = 0 };
+	char warning[IPC_WARNING_LEN];
 	bool good;
 
 	if (!cman) {
 		(void)fprintf(stderr, "cannot connect to cman\n");
+		if (ipc_owner_check(IPC_COROSYNC, "cmap", warning) != 0 && warning[0])
+			(void)fprintf(stderr, "%s\n", warning);
 		return false;
 	}
 	if (cman_get_node(cman, CMAN_NODEID_US, &self) == 0)

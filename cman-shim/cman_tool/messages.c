@@ -6,6 +6,8 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
+#include "io/system/ipc_owner.h"
+
 __attribute__((format(printf, 1, 0))) static void message_print(const char *format, va_list args)
 {
 	(void)fprintf(stderr, "%s: ", program_invocation_name);
@@ -54,9 +56,13 @@ bool cman_tool_refuse_errno(const char *what)
 
 int cman_tool_fail_open(int error)
 {
+	char warning[IPC_WARNING_LEN];
+
 	if (error == EACCES)
 		return cman_tool_fail("Cannot open connection to cman, permission denied.");
 	cman_tool_note("Cannot open connection to cman, is it running ?");
+	if (ipc_owner_check(IPC_COROSYNC, "cmap", warning) != 0 && warning[0])
+		cman_tool_note("%s", warning);
 	if (error == ENOENT)
 		cman_tool_note("corosync is running without votequorum; add "
 			       "\"provider: corosync_votequorum\" to the quorum section of "

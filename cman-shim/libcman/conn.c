@@ -65,6 +65,11 @@ static void on_deliver(cpg_handle_t handle, UNUSED const struct cpg_name *group,
 
 /* ---- The services ---- */
 
+static cs_error_t open_cmap(uint64_t *handle)
+{
+	return CS_CONNECT("cmap", NULL, cmap_initialize(handle));
+}
+
 static cs_error_t open_votes(uint64_t *handle)
 {
 	votequorum_callbacks_t callbacks = {
@@ -72,7 +77,7 @@ static cs_error_t open_votes(uint64_t *handle)
 		.votequorum_nodelist_notify_fn = on_votes_membership,
 	};
 
-	return votequorum_initialize(handle, &callbacks);
+	return CS_CONNECT("votequorum", NULL, votequorum_initialize(handle, &callbacks));
 }
 
 static cs_error_t open_quorum(uint64_t *handle)
@@ -83,8 +88,10 @@ static cs_error_t open_quorum(uint64_t *handle)
 		.nodelist_notify_fn = notify_nodes,
 	};
 	uint32_t type = QUORUM_FREE;
-	cs_error_t rc = quorum_model_initialize(
-		handle, QUORUM_MODEL_V1, (quorum_model_data_t *)(void *)&callbacks, &type, NULL);
+	cs_error_t rc = CS_CONNECT(
+		"quorum", NULL,
+		quorum_model_initialize(handle, QUORUM_MODEL_V1,
+					(quorum_model_data_t *)(void *)&callbacks, &type, NULL));
 
 	if (rc != CS_OK || type == QUORUM_SET)
 		return rc;
@@ -98,7 +105,7 @@ static cs_error_t open_cfg(uint64_t *handle)
 		.corosync_cfg_shutdown_callback = on_shutdown,
 	};
 
-	return corosync_cfg_initialize(handle, &callbacks);
+	return CS_CONNECT("cfg", NULL, corosync_cfg_initialize(handle, &callbacks));
 }
 
 static cs_error_t open_cpg(uint64_t *handle)
@@ -108,7 +115,7 @@ static cs_error_t open_cpg(uint64_t *handle)
 		.cpg_confchg_fn = data_port_changes,
 	};
 
-	return cpg_initialize(handle, &callbacks);
+	return CS_CONNECT("cpg", NULL, cpg_initialize(handle, &callbacks));
 }
 
 static const struct {
@@ -117,7 +124,7 @@ static const struct {
 	cs_error_t (*fd)(uint64_t handle, int *fd);
 	cs_error_t (*dispatch)(uint64_t handle, cs_dispatch_flags_t flags);
 } services[] = {
-	[SERVICE_CMAP] = { cmap_initialize, cmap_finalize, cmap_fd_get, cmap_dispatch },
+	[SERVICE_CMAP] = { open_cmap, cmap_finalize, cmap_fd_get, cmap_dispatch },
 	[SERVICE_VOTES] = { open_votes, votequorum_finalize, votequorum_fd_get,
 			    votequorum_dispatch },
 	[SERVICE_QUORUM] = { open_quorum, quorum_finalize, quorum_fd_get, quorum_dispatch },

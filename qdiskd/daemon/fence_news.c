@@ -44,7 +44,8 @@ static void on_message(void *arg, enum fence_msg message, const char *text)
 	if (message != FENCE_MSG_RESULT ||
 	    sscanf(text, "%c %" SCNu64 " %" SCNu64 " %" SCNu64, &kind, &nodes, &item.began_after_ms,
 		   &item.ended_after_ms) != 4) {
-		log_line(LOG_DEBUG, LISTENER_PROGRAM ": %s", text);
+		log_line(message == LISTENER_WARNING ? LOG_WARNING : LOG_DEBUG,
+			 LISTENER_PROGRAM ": %s", text);
 		return;
 	}
 	n->listening = true;

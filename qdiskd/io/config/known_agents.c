@@ -29,7 +29,7 @@ static const struct {
 	{ "fence_rcd_serial", AGENT_STOPS_WITHOUT_STATUS },
 	{ "fence_sanbox2", AGENT_DISABLES_PORT },
 	{ "fence_sbd", AGENT_NEEDS_QUORUM_LOSS | AGENT_INDIRECT },
-	{ "fence_scsi", AGENT_USES_KEYS | AGENT_NEEDS_APTPL },
+	{ "fence_scsi", AGENT_USES_KEYS | AGENT_NEEDS_APTPL | AGENT_ASKS_COROSYNC },
 	{ "fence_watchdog", AGENT_WATCHDOG | AGENT_NEEDS_QUORUM_LOSS | AGENT_STOPS_WITHOUT_STATUS |
 				    AGENT_INDIRECT | AGENT_CANNOT_RACE },
 	{ "null", AGENT_CANNOT_RACE },

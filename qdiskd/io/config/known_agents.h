@@ -33,6 +33,8 @@ enum agent_trait {
 	AGENT_NO_EFFECT = 1 << 11,
 	/* It cannot decide the fence race of a pair that has two_node and no quorum disk. */
 	AGENT_CANNOT_RACE = 1 << 12,
+	/* Unless it has the parameter "key", it runs corosync-cmapctl. */
+	AGENT_ASKS_COROSYNC = 1 << 13,
 };
 
 /** Return true if the agent, given by its name or its path, is known to have the trait. */

@@ -7,12 +7,18 @@
 #include <string.h>
 
 #include "internal.h"
+#include "ipc_auth.h"
 #include "qd_logmsg.h"
+
+static cs_error_t cfg_connect(corosync_cfg_handle_t *ret_handle)
+{
+	return CS_CONNECT("cfg", NULL, corosync_cfg_initialize(ret_handle, NULL));
+}
 
 void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 {
 	corosync_cfg_handle_t handle = 0;
-	int rc = CS_CALL(&cs->call, corosync_cfg_initialize(&handle, NULL));
+	int rc = CS_CALL(&cs->call, cfg_connect(&handle));
 
 	if (rc != CS_OK) {
 		cs_state_error(&cs->updates,
@@ -36,9 +42,9 @@ void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_LINKS_MAX])
 {
 	corosync_cfg_node_address_t found[CS_LINKS_MAX];
-	corosync_cfg_handle_t handle;
+	corosync_cfg_handle_t handle = 0;
 	int count = 0;
-	cs_error_t rc = corosync_cfg_initialize(&handle, NULL);
+	cs_error_t rc = cfg_connect(&handle);
 
 	if (rc != CS_OK)
 		return -ENOTCONN;
@@ -55,11 +61,11 @@ int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_L
 
 int cs_links_down(qd_mask ret_down[CS_LINKS_MAX])
 {
-	corosync_cfg_handle_t handle;
+	corosync_cfg_handle_t handle = 0;
 	unsigned self = 0;
 	cs_error_t rc;
 
-	if (corosync_cfg_initialize(&handle, NULL) != CS_OK)
+	if (cfg_connect(&handle) != CS_OK)
 		return -ENOTCONN;
 	memset(ret_down, 0, CS_LINKS_MAX * sizeof(*ret_down));
 	rc = corosync_cfg_local_get(handle, &self);

@@ -29,9 +29,9 @@ static void on_change(cmap_handle_t handle, cmap_track_handle_t track, int32_t e
 	cmap->changed = true;
 }
 
-static int cmap_failed(struct cs_cmap *cmap, int rc, char *error, size_t size)
+static int cmap_failed(struct cs_cmap *cmap, int rc, const char *warning, char *error, size_t size)
 {
-	const char *reason = cs_strerror((cs_error_t)rc);
+	const char *reason = warning[0] ? warning : cs_strerror((cs_error_t)rc);
 
 	cs_cmap_close(cmap);
 	/* Truncating the message is harmless. */
@@ -56,14 +56,15 @@ int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t
 		{ "runtime.config.totem.token", 0 }, { "runtime.config.totem.consensus", 0 },
 	};
 	const int32_t any = CMAP_TRACK_ADD | CMAP_TRACK_DELETE | CMAP_TRACK_MODIFY;
+	char warning[IPC_WARNING_LEN] = "";
 	cmap_track_handle_t track;
-	cmap_handle_t handle;
+	cmap_handle_t handle = 0;
 	int rc;
 
 	*cmap = (struct cs_cmap){ .fd = -1, .call = call };
-	rc = CS_CALL(call, cmap_initialize(&handle));
+	rc = CS_CALL(call, CS_CONNECT("cmap", warning, cmap_initialize(&handle)));
 	if (rc != CS_OK)
-		return cmap_failed(cmap, rc, error, size);
+		return cmap_failed(cmap, rc, warning, error, size);
 	cmap->handle = handle;
 	rc = (int)cmap_fd_get(handle, &cmap->fd);
 	if (rc == CS_OK && !cs_peer_is_root(cmap->fd))
@@ -71,7 +72,7 @@ int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t
 	for (size_t i = 0; rc == CS_OK && i < sizeof(tracked) / sizeof(tracked[0]); i++)
 		rc = CS_CALL(call, cmap_track_add(handle, tracked[i].key, any | tracked[i].more,
 						  on_change, cmap, &track));
-	return rc == CS_OK ? 0 : cmap_failed(cmap, rc, error, size);
+	return rc == CS_OK ? 0 : cmap_failed(cmap, rc, warning, error, size);
 }
 
 void cs_cmap_close(struct cs_cmap *cmap)

@@ -169,8 +169,8 @@ static int failed(struct cs *cs, const char *what, int rc)
 int cs_cpg_open(struct cs *cs)
 {
 	cpg_callbacks_t callbacks = { .cpg_deliver_fn = on_message, .cpg_confchg_fn = on_members };
-	cpg_handle_t handle;
-	int rc = CS_CALL(&cs->call, cpg_initialize(&handle, &callbacks));
+	cpg_handle_t handle = 0;
+	int rc = CS_CALL(&cs->call, CS_CONNECT("cpg", NULL, cpg_initialize(&handle, &callbacks)));
 	bool known;
 
 	if (rc != CS_OK)

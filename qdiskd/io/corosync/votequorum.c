@@ -95,12 +95,12 @@ static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_se
 
 /* ---- Connection ---- */
 
-static int open_failed(struct cs *cs, const char *what, int rc)
+static int open_failed(struct cs *cs, const char *what, int rc, const char *warning)
 {
 	cs_state_error(&cs->updates, "%s (%s: %s)",
 		       cs_gone(rc) ? "corosync is not running on this node"
 				   : "cannot connect to corosync",
-		       what, rc_text(rc));
+		       what, warning[0] ? warning : rc_text(rc));
 	cs_quorum_close(cs);
 	return -ENOTCONN;
 }
@@ -112,10 +112,12 @@ static int votequorum_open(struct cs *cs)
 		.votequorum_expectedvotes_notify_fn = on_expected,
 		.votequorum_nodelist_notify_fn = on_nodelist,
 	};
-	votequorum_handle_t handle;
+	char warning[IPC_WARNING_LEN] = "";
+	votequorum_handle_t handle = 0;
 	int rc;
 
-	rc = CS_CALL(&cs->call, votequorum_initialize(&handle, &callbacks));
+	rc = CS_CALL(&cs->call,
+		     CS_CONNECT("votequorum", warning, votequorum_initialize(&handle, &callbacks)));
 	if (rc == CS_OK) {
 		cs->votequorum = handle;
 		rc = (int)votequorum_fd_get(handle, &cs->votequorum_fd);
@@ -127,20 +129,22 @@ static int votequorum_open(struct cs *cs)
 	if (rc == CS_OK)
 		rc = CS_CALL(&cs->call,
 			     votequorum_trackstart(handle, 0, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
-	return rc == CS_OK ? 0 : open_failed(cs, "votequorum", rc);
+	return rc == CS_OK ? 0 : open_failed(cs, "votequorum", rc, warning);
 }
 
 /* Connect to libquorum first, because only it reports whether corosync runs without votequorum. */
 int cs_quorum_open(struct cs *cs)
 {
 	quorum_callbacks_t callbacks = { .quorum_notify_fn = on_quorum };
-	quorum_handle_t handle;
+	char warning[IPC_WARNING_LEN] = "";
+	quorum_handle_t handle = 0;
 	uint32_t type = QUORUM_FREE;
 	int rc;
 
-	rc = CS_CALL(&cs->call, quorum_initialize(&handle, &callbacks, &type));
+	rc = CS_CALL(&cs->call,
+		     CS_CONNECT("quorum", warning, quorum_initialize(&handle, &callbacks, &type)));
 	if (rc != CS_OK)
-		return open_failed(cs, "quorum", rc);
+		return open_failed(cs, "quorum", rc, warning);
 	cs->quorum = handle;
 	if (type != QUORUM_SET) {
 		cs_state_error(&cs->updates,
@@ -160,7 +164,7 @@ int cs_quorum_open(struct cs *cs)
 		rc = CS_CALL(&cs->call,
 			     quorum_trackstart(handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES));
 	if (rc != CS_OK)
-		return open_failed(cs, "quorum", rc);
+		return open_failed(cs, "quorum", rc, warning);
 	cs_quorum_dispatch(cs);
 	return cs->lost ? -ENOTCONN : 0;
 }

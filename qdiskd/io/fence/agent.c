@@ -10,6 +10,7 @@
 #include "io/config/agent_args.h"
 #include "io/config/config.h"
 #include "io/config/known_agents.h"
+#include "io/system/ipc_owner.h"
 #include "io/system/libexec.h"
 
 #define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
@@ -154,6 +155,25 @@ static char *args_replace(const char *args, const char *keys, const char *key, c
 	return text;
 }
 
+/* Return true if the agent would connect to corosync although it must not; see ipc_owner.h. The agent
+ * is then not run, and `command` describes its failure. */
+static bool lacks_corosync(const char *agent, const char *args, struct runner_job *command)
+{
+	char key[CLUSTERCONF_WORD_LEN] = "", warning[IPC_WARNING_LEN];
+
+	(void)agent_args_get(args, "key", key, sizeof(key));
+	if (!agent_has_trait(agent, AGENT_ASKS_COROSYNC) || key[0] ||
+	    ipc_owner_check(IPC_COROSYNC, "cmap", warning) == 0)
+		return false;
+	(void)snprintf(command->tail, sizeof(command->tail), "%s",
+		       warning[0] ? warning : "corosync does not respond, so the key is unknown");
+	command->result = (struct runner_result){ .end = RUNNER_EXITED,
+						  .code = EXIT_FAILURE,
+						  .output = command->tail,
+						  .output_size = strlen(command->tail) };
+	return true;
+}
+
 int fence_agent_run(struct fence_session *s, const char *agent, const char *args,
 		    const char *action, struct runner_job *command)
 {
@@ -165,8 +185,10 @@ int fence_agent_run(struct fence_session *s, const char *agent, const char *args
 	uint64_t limit_ms;
 
 	*command = (struct runner_job){ .result = { .end = RUNNER_LOST, .output = "" } };
-	if (action && !replaced)
+	if ((action && !replaced) || lacks_corosync(agent, args, command)) {
+		free(replaced);
 		return -1;
+	}
 	agent_start(
 		s, command,
 		(struct runner_command){ .args = { agent }, .input = action ? replaced : args });

@@ -300,6 +300,7 @@ int fence_listener_start(struct fence_helper *helper, struct runner *runner, uin
 	const struct runner_command command = { .deadline_ms = UINT32_MAX };
 
 	_Static_assert(LISTENER_PREFIX == FENCE_MSG_RESULT, "a report must arrive as a result");
+	_Static_assert(LISTENER_WARNING == FENCE_MSG_OUTPUT, "a warning must arrive as output");
 	return program_start(helper, runner, LISTENER_PROGRAM, command, now_ms);
 }
 

@@ -22,6 +22,7 @@
 #include "cib.h"
 #include "io/config/config.h"
 #include "io/system/clock.h"
+#include "io/system/ipc_owner.h"
 
 /* The pause between two attempts to connect, and the precision of the reported times. */
 #define PERIOD_MS 200
@@ -133,15 +134,30 @@ static bool events_wait(int fd)
 	return poll(fds, 2, PERIOD_MS) >= 0 && !((fds[0].revents | fds[1].revents) & ~POLLIN);
 }
 
+/* Wait for the fencer, and connect to it. Return false if the reader of the reports is gone. */
+static bool fencer_await(stonith_t *fencer, int *ret_fd)
+{
+	char warning[IPC_WARNING_LEN];
+	bool warned = false;
+
+	while (ipc_owner_check(IPC_PACEMAKER, IPC_FENCER, warning) != 0 ||
+	       fencer->cmds->connect(fencer, LISTENER_PROGRAM, ret_fd) != 0) {
+		if (warning[0] && !warned)
+			(void)dprintf(STDOUT_FILENO, "%c %s\n", LISTENER_WARNING, warning);
+		warned |= warning[0] != '\0';
+		if (!events_wait(-1))
+			return false;
+	}
+	return true;
+}
+
 static void fencer_follow(struct listener *l)
 {
 	stonith_t *fencer = l->fencer;
 	int fd = -1;
 
-	while (fencer->cmds->connect(fencer, LISTENER_PROGRAM, &fd) != 0) {
-		if (!events_wait(-1))
-			return;
-	}
+	if (!fencer_await(fencer, &fd))
+		return;
 	l->drained_ms = clock_now_ms();
 	l->history_changed = true;
 	if (fencer->cmds->register_notification(fencer, "st_notify_fence", on_result) != 0 ||

@@ -13,6 +13,9 @@
 /** The first character of each report. */
 #define LISTENER_PREFIX 'R'
 
+/** The first character of the one other line, "O TEXT", which warns of an untrusted socket owner. */
+#define LISTENER_WARNING 'O'
+
 /** The kinds of reports. */
 enum listener_report {
 	LISTENER_PENDING = 'p',	  /* exactly these nodes have a pending operation now */

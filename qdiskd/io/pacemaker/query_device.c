@@ -19,6 +19,7 @@
 
 #include <crm/stonith-ng.h>
 
+#include "io/system/ipc_owner.h"
 #include "tools.h"
 
 enum { USAGE = 2, NO_ANSWER_YET = -1 };
@@ -56,7 +57,8 @@ static int query(stonith_t *fencer, const char *device, const char *node, int ti
 	struct pollfd connection = { .events = POLLIN };
 	int call, status = NO_ANSWER_YET;
 
-	if (fencer->cmds->connect(fencer, "qdisk-query-device", &connection.fd) != 0)
+	if (ipc_owner_check(IPC_PACEMAKER, IPC_FENCER, NULL) != 0 ||
+	    fencer->cmds->connect(fencer, "qdisk-query-device", &connection.fd) != 0)
 		return PACEMAKER_NOT_RUNNING;
 	call = fencer->cmds->status(fencer, st_opt_none, device, node, timeout_s);
 	if (call < 0)

@@ -68,7 +68,7 @@ static void group_join(struct lock *lock)
 	cs_error_t rc;
 
 	do
-		rc = cpg_initialize(&lock->cpg, &callbacks);
+		rc = CS_CONNECT("cpg", NULL, cpg_initialize(&lock->cpg, &callbacks));
 	while (should_retry(rc, &tries));
 	require(rc == CS_OK && cpg_context_set(lock->cpg, lock) == CS_OK &&
 			cpg_fd_get(lock->cpg, &lock->fd) == CS_OK && cs_peer_is_root(lock->fd),

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "io/corosync/cs.h"
+#include "io/corosync/ipc_auth.h"
 #include "helper.h"
 
 /* Return corosync's runtime configuration, in static memory. */
@@ -23,8 +24,8 @@ static const struct qd_cs_config *config_query(void)
 static struct votequorum_info node_query(uint32_t node_id)
 {
 	struct votequorum_info info = { 0 };
-	votequorum_handle_t handle;
-	cs_error_t rc = votequorum_initialize(&handle, NULL);
+	votequorum_handle_t handle = 0;
+	cs_error_t rc = CS_CONNECT("votequorum", NULL, votequorum_initialize(&handle, NULL));
 
 	if (rc == CS_OK) {
 		rc = votequorum_getinfo(handle, node_id, &info);

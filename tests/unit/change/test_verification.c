@@ -14,6 +14,7 @@
 
 #include "io/corosync/cs.h"
 #include "tools/change/helper.h"
+#include "io/system/ipc_owner.h"
 
 #define FLAG(name) VOTEQUORUM_INFO_##name
 #define VOTING \
@@ -32,6 +33,14 @@ int cs_config_read(uint32_t timeout_ms, struct qd_cs_config *ret, char *ret_erro
 	*ret = running;
 	(void)snprintf(ret_error, size, "%s", running.known ? "" : "corosync is not running");
 	return running.known ? 0 : -ENOTCONN;
+}
+
+int ipc_owner_check(enum ipc_server server, const char *name, char ret_warning[IPC_WARNING_LEN])
+{
+	(void)server, (void)name;
+	if (ret_warning)
+		ret_warning[0] = '\0';
+	return 0;
 }
 
 cs_error_t votequorum_initialize(votequorum_handle_t *ret_handle, votequorum_callbacks_t *callbacks)

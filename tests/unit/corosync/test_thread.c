@@ -15,6 +15,7 @@
 
 #include "io/corosync/internal.h"
 #include "io/system/clock.h"
+#include "io/system/ipc_owner.h"
 
 static struct cs cs;
 static jmp_buf asleep;
@@ -38,6 +39,14 @@ cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee,
 	memcpy(last, iovec->iov_base, last_size);
 	sent++;
 	return CS_OK;
+}
+
+int ipc_owner_check(enum ipc_server server, const char *name, char ret_warning[IPC_WARNING_LEN])
+{
+	(void)server, (void)name;
+	if (ret_warning)
+		ret_warning[0] = '\0';
+	return 0;
 }
 
 cs_error_t corosync_cfg_initialize(corosync_cfg_handle_t *cfg_handle,
