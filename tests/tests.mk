@@ -16,7 +16,7 @@ $(unit_programs): $T/%: $B/obj/tests/%.o $$(call obj,$$(wildcard tests/$$(*D)/*_
 	$(call link,-lcmocka $(libs))
 $T/unit/config/test_config $T/unit/config/test_validate: | $B/qdisk-readconf
 $(filter $T/unit/system/test_log%,$(unit_programs)): | $B/qdisk-log-writer
-$(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence-helper $B/qdisk-run-agent $B/qdisk-readconf
+$(filter $T/unit/fence/%,$(unit_programs)): | $B/qdisk-fence-helper $B/qdisk-run-agent $B/qdisk-readconf $B/qdisk-run-client
 
 # ---- The simulator and its model of corosync ----
 

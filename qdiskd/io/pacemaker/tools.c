@@ -12,14 +12,25 @@
 
 #define SECONDS_LEN 32u
 
+/* Start one of our helper programs with the arguments in `what`. */
+static void helper_start(struct runner *r, struct runner_job *job, const char *name,
+			 struct runner_command what)
+{
+	char program[QD_PATH_LEN];
+
+	what.agent = libexec_path(name, program) ? program : NULL;
+	runner_job_start(r, job, what);
+}
+
+/* Run the tool that is the first argument in `what`, unless Pacemaker counts as stopped. */
 static int run(struct runner *r, struct runner_job *job, struct runner_command what,
 	       uint64_t limit_ms)
 {
-	runner_job_start(r, job, what);
+	helper_start(r, job, "qdisk-run-client", what);
 	return runner_job_finish(r, job, limit_ms);
 }
 
-/* Run a command and keep all of its output, which the caller frees. */
+/* Run a tool and keep all of its output, which the caller frees. */
 static int run_for_output(struct runner *r, struct runner_job *job, struct runner_command what,
 			  uint64_t limit_ms)
 {
@@ -37,9 +48,8 @@ static const char *seconds_text(const char *prefix, uint64_t ms, char text[SECON
 int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t limit_ms,
 			    bool *ret_pending)
 {
-	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
-					     .args = { "--output-as=xml", "--history", node,
-						       "--verbose" } };
+	const struct runner_command what = { .args = { PACEMAKER_FENCE_TOOL, "--output-as=xml",
+						       "--history", node, "--verbose" } };
 	struct runner_job job;
 	const int code = run_for_output(r, &job, what, limit_ms);
 
@@ -54,10 +64,10 @@ int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t
 		    uint64_t limit_ms, struct runner_job *job)
 {
 	char seconds[SECONDS_LEN];
-	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
-					     .args = { leave_off ? "--fence" : "--reboot", node,
-						       "--timeout",
-						       seconds_text("", timeout_ms, seconds) } };
+	const struct runner_command what = {
+		.args = { PACEMAKER_FENCE_TOOL, leave_off ? "--fence" : "--reboot", node,
+			  "--timeout", seconds_text("", timeout_ms, seconds) }
+	};
 
 	*job = (struct runner_job){ .output = NULL };
 	return run(r, job, what, limit_ms);
@@ -66,8 +76,7 @@ int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t
 int pacemaker_confirm_off(struct runner *r, const char *node, uint64_t limit_ms,
 			  struct runner_job *job)
 {
-	const struct runner_command what = { .agent = PACEMAKER_FENCE_TOOL,
-					     .args = { "--confirm", node } };
+	const struct runner_command what = { .args = { PACEMAKER_FENCE_TOOL, "--confirm", node } };
 
 	*job = (struct runner_job){ .output = NULL };
 	return run(r, job, what, limit_ms);
@@ -78,10 +87,9 @@ int pacemaker_devices_list(struct runner *r, const char *node, uint64_t timeout_
 			   size_t size)
 {
 	char seconds[SECONDS_LEN];
-	const struct runner_command what = {
-		.agent = PACEMAKER_FENCE_TOOL,
-		.args = { "--list", node, seconds_text("--timeout=", timeout_ms, seconds) }
-	};
+	const struct runner_command what = { .args = { PACEMAKER_FENCE_TOOL, "--list", node,
+						       seconds_text("--timeout=", timeout_ms,
+								    seconds) } };
 	struct runner_job job;
 	const int code = run_for_output(r, &job, what, timeout_ms + PACEMAKER_TOOL_MARGIN_MS);
 
@@ -98,36 +106,30 @@ int pacemaker_devices_list(struct runner *r, const char *node, uint64_t timeout_
 void pacemaker_query_start(struct runner *r, const char *device, const char *node,
 			   uint64_t timeout_ms, struct runner_job *job)
 {
-	char program[QD_PATH_LEN], seconds[SECONDS_LEN];
-	const struct runner_command what = {
-		.agent = libexec_path("qdisk-query-device", program) ? program : NULL,
-		.args = { device, node, seconds_text("", timeout_ms, seconds) }
-	};
+	char seconds[SECONDS_LEN];
+	const struct runner_command what = { .args = { device, node,
+						       seconds_text("", timeout_ms, seconds) } };
 
 	*job = (struct runner_job){ .output = NULL };
-	runner_job_start(r, job, what);
+	helper_start(r, job, "qdisk-query-device", what);
 }
 
 int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms)
 {
-	char program[QD_PATH_LEN], id[sizeof("4294967295")];
-	const struct runner_command what = { .agent = libexec_path("qdisk-top-priority", program)
-							      ? program
-							      : NULL,
-					     .args = { id } };
+	char id[sizeof("4294967295")];
 	struct runner_job job = { .output = NULL };
 
 	(void)snprintf(id, sizeof(id), "%u", node_id);
-	return run(r, &job, what, limit_ms);
+	helper_start(r, &job, "qdisk-top-priority", (struct runner_command){ .args = { id } });
+	return runner_job_finish(r, &job, limit_ms);
 }
 
 /* The fencing history is excluded, so that a fencer that hangs does not hold up the answer. */
 int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
 			    struct pacemaker_cluster *ret)
 {
-	const struct runner_command what = {
-		.agent = "crm_mon", .args = { "-1", "--output-as=xml", "--exclude=fencing" }
-	};
+	const struct runner_command what = { .args = { "crm_mon", "-1", "--output-as=xml",
+						       "--exclude=fencing" } };
 	struct runner_job job;
 	int code = run_for_output(r, &job, what, limit_ms);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Ask the local Pacemaker, through its command-line tools and through qdisk-query-device.
+ * Ask the local Pacemaker, through its command-line tools and through qdisk-query-device. The tools
+ * are run by qdisk-run-client.
  *
  * The functions block, so the daemon calls them only in its helper program. Each runs its command
  * with the runner `r`, and kills it after `limit_ms`. Unless stated otherwise, each returns the
@@ -21,7 +22,9 @@ enum {
 	PACEMAKER_AGENT_FAILED = 1, /* a Pacemaker before 2.1.3 also reports "off" this way */
 	PACEMAKER_REPORTED_OFF = 3,
 	PACEMAKER_TIMED_OUT = 124,
-	PACEMAKER_NOT_RUNNING = 102,
+	PACEMAKER_BUSY = 75, /* it may be running, but accepts no connection */
+	/* No tool of Pacemaker has this status. Their own, 102, can also mean a full backlog. */
+	PACEMAKER_NOT_RUNNING = 121,
 	PACEMAKER_NOT_INSTALLED = 127,
 };
 

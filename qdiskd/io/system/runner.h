@@ -41,7 +41,7 @@
 /** Maximum number of environment variables, in addition to PATH. */
 #define RUNNER_ENV_MAX 16u
 /** Maximum number of arguments. */
-#define RUNNER_ARGS_MAX 4u
+#define RUNNER_ARGS_MAX 5u
 /** Maximum length of a shell command, in bytes. */
 #define RUNNER_SHELL_MAX 1024u
 

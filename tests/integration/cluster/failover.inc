@@ -46,7 +46,7 @@ failover_boot() {
 	in_switch ip addr add "$GATEWAY/24" dev br0
 	for n in 1 2; do
 		node_install "$n" "$RIG_DIR"/../../../heuristics/qdisk-* /usr/share/qdisk/heuristics
-		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf,tool}} /usr/sbin
+		node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,run-client,readconf,tool}} /usr/sbin
 		node_exec "$n" install -D -m 755 "$RIG_DIR/ocf_web" /usr/lib/ocf/resource.d/rig/web
 		node_exec "$n" install -D -m 755 "$RIG_DIR/../../../heuristics/ocf-health" $HEALTH
 	done

@@ -52,7 +52,7 @@ mirror_refused() {
 
 # ---- add: the checks that it makes before it queries votequorum ----
 # tests/integration/cluster/configuration/add_remove_disk.sh covers the rest. The fake corosync-cmapctl answers from $tmp/map,
-# and the fake pcs and crm record their arguments.
+# the fake pcs and crm record their arguments, and Pacemaker is stopped.
 
 add() { node 1 "$BUILD/qdisk-tool" add-disk "$dev" "$@" < /dev/null; }
 # shellcheck disable=SC2016	# expanded in the programs
@@ -65,7 +65,9 @@ cluster_runs() {	# MANAGER
 		'nodelist.node.0.name (str) = n1' 'nodelist.node.1.name (str) = n2' 'runtime.votequorum.this_node_id (u32) = 1' > "$tmp/map"
 	printf '#!/bin/sh\n[ "$1" != -g ] || shift\ngrep -F "$1" %s\n' "$tmp/map" > "$tmp/bin/corosync-cmapctl"
 	printf '#!/bin/sh\necho "${0##*/} $*" >> %s\n' "$tmp/services" | tee "$tmp/bin/pcs" "$tmp/bin/qdisk-pcs" > "$tmp/bin/crm"
+	printf '#!/bin/sh\nexit 121\n' > "$tmp/bin/cibadmin"
 	chmod 755 "$tmp/bin"/*
+	clients_unchecked "$tmp/bin"
 	case $1 in
 	pcs) echo x > "$tmp/n1/lib/pcsd/known-hosts" ;;
 	nobody) rm "$tmp/bin/pcs" "$tmp/bin/crm" ;;
@@ -86,10 +88,30 @@ add_refused() {
 	loop 1M 512
 	label "$dev" old || return 1
 	dev=$first_dev
-	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run && : > "$tmp/map" && refuses "corosync is not running on this node" add
+	refuses "another quorum disk already has the label 'old'" add --yes && nothing_run || return 1
+	rm "$tmp/bin/qdisk-run-client"
+	refuses "corosync is not running on this node" add
 }
 
-plan 6
+busy_pacemaker_is_not_stopped() {
+	cluster_runs pcs
+	printf '#!/bin/sh\nexit 75\n' > "$tmp/bin/cibadmin"
+	refuses 'Pacemaker does not respond' add --yes && nothing_run
+}
+# Every other call of corosync-cmapctl fails as it does while the backlog is full.
+busy_corosync_hides_no_node() {
+	cluster_runs pcs
+	sed -i "1a rm $tmp/busy 2> /dev/null && exit 75; : > $tmp/busy" "$tmp/bin/corosync-cmapctl"
+	[ "$(in_procedure node_names)" = 'n1 n2' ]
+}
+
+# in_procedure SCRIPT: run these commands with the functions of qdisk-procedure, for the nodes 1 and 2.
+in_procedure() {
+	# shellcheck disable=SC2016	# expanded inside
+	node 1 bash -o pipefail -c '. qdisk-setup-common; . qdisk-cib; . qdisk-procedure; nodes_read; local_id=1; eval "$0"' "$1"
+}
+
+plan 8
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -100,3 +122,5 @@ check add_with_yes_keeps_a_file_system add_keeps_data
 check add_refuses_a_mirror mirror_refused
 check add_is_rejected_while_a_node_is_absent add_while_one_is_away
 check add_rejects_second_quorum_device_or_duplicate_label add_refused
+check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
+check busy_corosync_hides_no_node busy_corosync_hides_no_node

@@ -100,12 +100,14 @@ check fence_qdisk_lists_one_node_per_line_and_asks_again several
 mkdir "$tmp/bin"
 cat > "$tmp/bin/stonith_admin" << END
 #!/bin/sh
-[ ! -e $tmp/stopped ] || exit 102
+[ ! -e $tmp/stopped ] || exit 121
 [ "\$1" = --confirm ] || exit 0
 echo "\$*" > $tmp/confirmed
 exit "\$(cat $tmp/confirms)"
 END
 chmod 755 "$tmp/bin/stonith_admin"
+ln -s "$BUILD"/qdisk-{fence-helper,readconf,run-agent} "$tmp/bin"
+clients_unchecked "$tmp/bin"
 echo 0 > "$tmp/confirms"
 
 # ack ANSWERS STATUS [OPTION...]: run fence-ack with these answers on stdin, and check its exit
@@ -113,7 +115,7 @@ echo 0 > "$tmp/confirms"
 ack() {
 	local code=0
 	: > "$tmp/requests"
-	printf '%b' "$1" | PATH=$tmp/bin:$PATH "$TOOL" fence-ack n2 --socket "$sock" "${@:3}" > "$tmp/output" 2>&1 || code=$?
+	printf '%b' "$1" | PATH=$tmp/bin:$PATH QDISK_LIBEXECDIR=$tmp/bin "$TOOL" fence-ack n2 --socket "$sock" "${@:3}" > "$tmp/output" 2>&1 || code=$?
 	[ "$code" = "$2" ]
 }
 ack_twice() {
@@ -165,7 +167,7 @@ tool() {
 	local code=0
 	tr , '\n' <<< "$2" > "$tmp/answers"
 	: > "$tmp/requests"
-	PATH=$tmp/bin:$PATH "$TOOL" "${@:5}" --socket "$sock" > "$tmp/output" 2>&1 || code=$?
+	PATH=$tmp/bin:$PATH QDISK_LIBEXECDIR=$tmp/bin "$TOOL" "${@:5}" --socket "$sock" > "$tmp/output" 2>&1 || code=$?
 	echo "${*:5}: exit $code, asked: $(paste -sd, "$tmp/requests"), output: $(cat "$tmp/output")"
 	[ "$code" = "$1" ] && [ "$(paste -sd, "$tmp/requests")" = "$3" ] || return 1
 	if [ -n "$4" ]; then printed "$4"; else [ ! -s "$tmp/output" ]; fi

@@ -248,6 +248,7 @@ record_for_qdiskd() {
 interface_is() {
 	printf '#!/bin/sh\nprintf "LINK ID 0 udp\\n\\taddr\\t= %%s\\n" %s\n' "${*:2}" > "$tmp/sbin/corosync-cfgtool"
 	chmod 755 "$tmp/sbin/corosync-cfgtool"
+	clients_unchecked "$tmp/sbin"
 	# shellcheck disable=SC2016	# expanded in the namespaces
 	[ "$(PATH=$tmp/sbin:$PATH unshare -mn sh -ec 'mount --bind "$0" /sys/dev/block; mount -t tmpfs none /run
 		ip link set lo up; ip link add ring type veth; ip addr add 192.0.2.1/24 dev ring
@@ -262,7 +263,7 @@ nvme_shares_interface() {
 	interface_is 'interface lo' 127.0.0.1 && interface_is '' 192.0.2.1 && interface_is '' 127.0.0.1 192.0.2.1 &&
 		echo fc > "$subsystem/nvme1/transport" && interface_is '' 127.0.0.1
 	rc=$?
-	rm "$tmp/sbin/corosync-cfgtool"
+	rm "$tmp/sbin"/{corosync-cfgtool,qdisk-run-client}
 	return $rc
 }
 no_device() { conf /dev/nonexistent && finds 1 disk-unavailable; }

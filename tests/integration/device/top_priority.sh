@@ -41,7 +41,7 @@ favored_are() {
 	rm "$tmp/places"
 	CIB_shadow_dir=$tmp crm_simulate --xml-file "$tmp/stopped" --simulate --save-output "$tmp/cib" || return 1
 	for n in 1 2 3; do
-		CIB_file=$tmp/cib "$BUILD/qdisk-top-priority" $n
+		PATH=$PWD/../../lib/rig/cib_file:$PATH CIB_file=$tmp/cib "$BUILD/qdisk-top-priority" $n
 		found+=$?
 	done
 	[ "$found" = "$1" ] || because "the exit statuses are $found, not $1"

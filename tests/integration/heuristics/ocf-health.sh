@@ -7,7 +7,8 @@
 
 printf '#!/bin/sh\ncat "%s/reply"\n' "$dir" >"$dir/qdisk-tool"
 printf '#!/bin/sh\necho "$*" >>"%s/updates"\n' "$dir" >"$dir/attrd_updater"
-chmod +x "$dir/qdisk-tool" "$dir/attrd_updater"
+printf '#!/bin/sh\nexec "$@"\n' >"$dir/qdisk-run-client"
+chmod +x "$dir/qdisk-tool" "$dir/attrd_updater" "$dir/qdisk-run-client"
 # With an older schema, crm_mon would try all later ones in turn.
 schema=$(find /usr/share/pacemaker -name 'pacemaker-[0-9]*.rng' | sort -V | tail -n 1)
 

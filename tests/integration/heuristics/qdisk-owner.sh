@@ -7,6 +7,8 @@
 . "$(dirname "$0")/tap.inc"
 
 mkdir "$dir/bin"
+printf '#!/bin/sh\nexec "$@"\n' >"$dir/bin/qdisk-run-client"
+chmod +x "$dir/bin/qdisk-run-client"
 clean="env -i PATH=$dir/bin:/usr/sbin:/usr/bin:/sbin:/bin:$top/heuristics"
 
 build=$(cd "$top" && realpath -m "${BUILD:-build}")

@@ -6,6 +6,9 @@
 #include <poll.h>
 #include <sys/stat.h>
 
+#include "io/fence/session.h"
+#include "io/system/libexec.h"
+
 struct runner runner;
 struct fence fence;
 struct qd_config config;
@@ -15,6 +18,7 @@ enum qd_fence_result done_result;
 void (*on_end)(uint32_t node_id);
 char notes[16384];
 static char cib_path[128];
+static char helpers[QD_PATH_LEN]; /* the directory of the real ones, while tools_fake() applies */
 
 void on_note(void *arg, enum fence_msg kind, const char *text)
 {
@@ -100,11 +104,30 @@ void fence_setup(const char *path)
 	fence.defaults.untrusted_dir = work_dir;
 }
 
+void tools_fake(void)
+{
+	static const char *const names[] = { QDISK_FENCE, QDISK_AGENT, "qdisk-readconf" };
+	char script[2 * QD_PATH_LEN];
+
+	assert_true(libexec_path("", helpers));
+	is(setenv("QDISK_LIBEXECDIR", work_dir, 1), 0);
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		(void)snprintf(script, sizeof(script),
+			       "#!/bin/sh\nQDISK_LIBEXECDIR=%s exec %s%s \"$@\"\n", work_dir,
+			       helpers, names[i]);
+		file(names[i], 0755, script);
+	}
+	file("qdisk-run-client", 0755, "#!/bin/sh\nexec \"$@\"\n");
+}
+
 void fence_teardown(void)
 {
 	bool busy = true;
 	char command[64];
 
+	if (helpers[0])
+		is(setenv("QDISK_LIBEXECDIR", helpers, 1), 0);
+	helpers[0] = '\0';
 	fence_close(&fence);
 	for (int n = 0; busy && n < 500; n++) {
 		struct pollfd p = { .fd = runner_fd(&runner), .events = POLLIN };

@@ -64,6 +64,10 @@ const char *calls(void);
  */
 void fence_setup(const char *path);
 
+/* Let the test's own files stand in for Pacemaker's tools, although no Pacemaker is running. This makes
+ * the test's directory that of the helper programs, until fence_teardown(). */
+void tools_fake(void);
+
 /* Stop fencing, wait until all child processes are gone, and delete the test's files. */
 void fence_teardown(void);
 

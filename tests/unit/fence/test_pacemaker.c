@@ -18,7 +18,7 @@ static const char stonith_script[] =
 	"case $* in\n"
 	"*--output-as=xml*) echo '<pacemaker-result><list>'; cat xml; echo '</list></pacemaker-result>'\n"
 	"  [ ! -e xml.next ] || mv xml.next xml\n"
-	"  [ ! -e absent ] || exit 102;;\n"
+	"  [ ! -e absent ] || exit 121;;\n"
 	"*--reboot*) while [ -e slow ]; do sleep 0.05; done;;\n"
 	"esac\n";
 
@@ -45,6 +45,7 @@ static void setup(void)
 	/* The fake must come first in PATH, because a real stonith_admin may be installed. */
 	(void)snprintf(path, sizeof(path), "%s:/usr/bin:/bin", in_dir(""));
 	fence_setup(path);
+	tools_fake();
 	config.fence = QD_FENCE_AUTO;
 	config.node_count = 1;
 	config.node[0].node_id = 2;

@@ -6,8 +6,6 @@
  */
 #include "agent_fixture.h"
 
-#include "io/system/libexec.h"
-
 #define FOR(node)      NVPAIR("pcmk_host_list", node)
 #define POWER(id)      DEVICE(id, "fence_test", FOR("n2") NVPAIR("ip", id))
 #define LEVEL(devices) "<fencing-level id='l' target='n2' devices='" devices "'/>"
@@ -20,7 +18,7 @@
 static const char stonith_script[] =
 	"#!/bin/sh\n"
 	"cd \"${0%/*}\"\n"
-	"[ ! -e stopped ] || exit 102\n"
+	"[ ! -e stopped ] || exit 121\n"
 	"case $* in\n"
 	"--list*) [ ! -e unlisted ] || exit 124\n"
 	"  tr ' ' '\\n' <\"list-$2\"; echo; echo 'some fence devices found';;\n"
@@ -38,7 +36,6 @@ static const char query_script[] = "#!/bin/sh\n"
 				   "exit $status\n";
 
 static bool node_runs;
-static char helpers[QD_PATH_LEN];
 
 static bool heartbeat(const struct fence_task *task, struct fence_heartbeat *ret)
 {
@@ -49,14 +46,10 @@ static bool heartbeat(const struct fence_task *task, struct fence_heartbeat *ret
 	return node_runs;
 }
 
-/* Make the test's directory the one with the helper programs. */
 static void setup(void)
 {
-	if (!helpers[0])
-		assert_true(libexec_path(QDISK_AGENT, helpers));
 	agents_setup();
-	is(symlink(helpers, in_dir(QDISK_AGENT)), 0);
-	is(setenv("QDISK_LIBEXECDIR", work_dir, 1), 0);
+	tools_fake();
 	file("stonith_admin", 0755, stonith_script);
 	file("qdisk-query-device", 0755, query_script);
 	file("ping", 0755, "#!/bin/sh\ntest -e \"${0%/*}/pings-$4\"\n");
@@ -327,7 +320,7 @@ static void reservation_keys(void)
 CASE(own_key_is_checked_through_the_fencer, reservation_keys,
      is(fence_pacemaker_keys(session()), FENCE_SUCCEEDED),
      assert_string_equal(calls(), "query keys-n1 n1 30\n"), file("status-keys-n1", 0644, "1"),
-     is(fence_pacemaker_keys(session()), FENCE_REPORTED_OFF), file("status-keys-n1", 0644, "102"),
+     is(fence_pacemaker_keys(session()), FENCE_REPORTED_OFF), file("status-keys-n1", 0644, "121"),
      is(fence_pacemaker_keys(session()), FENCE_FAILED))
 CASE(success_of_fence_scsi_counts_only_if_this_node_has_its_key, reservation_keys,
      is(fence_pacemaker_request(session()), FENCE_CUT_OFF), file("status-keys-n1", 0644, "1"),

@@ -84,6 +84,12 @@ TEST(broken_backup_method_is_lost_redundancy, agents_setup)
 	is(fence_test(session_for(3)), FENCE_FAILED);
 }
 
+static void pacemaker_setup(void)
+{
+	agents_setup();
+	tools_fake();
+}
+
 /* Return 1 if Pacemaker counts as idle for node 2 when stonith_admin runs these commands. */
 static unsigned long history_idle(const char *commands)
 {
@@ -97,7 +103,7 @@ static unsigned long history_idle(const char *commands)
 }
 
 /* A false report would pass the turn on while an operation is still pending. */
-TEST(pacemaker_is_idle_only_if_its_history_can_be_read, agents_setup)
+TEST(pacemaker_is_idle_only_if_its_history_can_be_read, pacemaker_setup)
 {
 	plan(&config, 2, "ip=near");
 	is(history_idle("echo '<pacemaker-result><list/></pacemaker-result>'"), 1);
@@ -127,14 +133,14 @@ static void pacemaker_probe(const char *attributes, unsigned server, unsigned fl
 	assert_string_equal(notes, text);
 }
 
-CASE(node_with_a_service_is_serving, agents_setup,
+CASE(node_with_a_service_is_serving, pacemaker_setup,
      pacemaker_probe("online=\"true\"", 1, QD_EXT_ACTIVE | QD_EXT_SERVING,
 		     "Pacemaker runs services on this node"))
-CASE(node_without_a_service_is_only_active, agents_setup,
+CASE(node_without_a_service_is_only_active, pacemaker_setup,
      pacemaker_probe("online=\"true\"", 2, QD_EXT_ACTIVE, "Pacemaker runs no service on this node"))
-CASE(node_in_standby_is_not_active, agents_setup,
+CASE(node_in_standby_is_not_active, pacemaker_setup,
      pacemaker_probe("online=\"true\" standby=\"true\"", 2, 0,
 		     "this node is in standby or offline in Pacemaker"))
-CASE(probe_reports_nothing_if_pacemaker_does_not_answer, agents_setup, plan(&config, 1, "-"),
-     file("crm_mon", 0755, "#!/bin/sh\nexit 102\n"),
+CASE(probe_reports_nothing_if_pacemaker_does_not_answer, pacemaker_setup, plan(&config, 1, "-"),
+     file("crm_mon", 0755, "#!/bin/sh\nexit 121\n"),
      is(fence_probe_pacemaker(session_for(1)), FENCE_UNDEFINED), assert_string_equal(notes, ""))

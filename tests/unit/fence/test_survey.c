@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of the survey of the local Pacemaker's state, with the real helper and a fake crm_mon. */
 #include "io/pacemaker/survey.h"
+#include "io/pacemaker/tools.h"
 #include "fence_fixture.h"
 
 #define DEVICE_FOR(id, node) DEVICE(id, "fence_test", NVPAIR("pcmk_host_list", node))
@@ -31,6 +32,7 @@ static void setup(void)
 	test_after(fence_teardown);
 	(void)snprintf(path, sizeof(path), "%s:/usr/bin:/bin", in_dir(""));
 	fence_setup(path);
+	tools_fake();
 }
 
 /* Take a survey while crm_mon prints these options and resources, and exits with this status. The
@@ -59,6 +61,10 @@ static void take(int exit_status, const char *options, const char *resources)
 CASE(cluster_without_a_cib_does_not_use_pacemaker, setup, take(0, "", ""),
      is(survey.state, SURVEY_ABSENT))
 
+/* That is the status of Pacemaker's tools if their own connection fails. */
+CASE(pacemaker_that_refuses_a_connection_is_not_stopped, setup, cib_write("", ""),
+     take(102, "", ""), is(survey.state, SURVEY_UNCLEAR))
+
 static bool has_only_fence_qdisk(const char *properties, const char *devices)
 {
 	cib_write(properties, devices);
@@ -85,7 +91,7 @@ TEST(survey_reports_reservation_keys_unless_pacemaker_is_stopped, setup)
 	cib_write("", DEVICE("keys", "fence_mpath", NVPAIR("pcmk_host_map", "n1:1;n2:2")));
 	take(0, "", "");
 	assert_true(survey.uses_keys);
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	assert_false(survey.uses_keys);
 }
 
@@ -104,7 +110,7 @@ TEST(running_pacemaker_takes_precedence_over_the_file, setup)
 TEST(file_of_a_stopped_pacemaker_does_not_suspend_fencing, setup)
 {
 	cib_write(MAINTENANCE NVPAIR("stonith-enabled", "false"), "");
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	is(survey.state, SURVEY_STOPPED);
 	assert_false(survey.cluster.maintenance_mode || survey.cluster.fencing_disabled);
 }
@@ -128,20 +134,20 @@ TEST(action_off_is_read_under_the_names_of_pacemaker_2_and_3, setup)
 TEST(stored_cib_tells_whether_a_stopped_pacemaker_would_fence, setup)
 {
 	cib_write("", "");
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	is(survey.would_fence, false);
 	cib_write(MAINTENANCE, DEVICE_FOR("power", "n2"));
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	is(survey.would_fence, true), is(survey.no_startup_fencing, false);
 	cib_write(NVPAIR("startup-fencing", "false"), DEVICE_FOR("power", "n2"));
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	is(survey.would_fence, true), is(survey.no_startup_fencing, true);
 	cib_write(NVPAIR("stonith-enabled", "false"), DEVICE_FOR("power", "n2"));
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	is(survey.would_fence, true);
 	cib_write("", "<primitive id='power' class='stonith' type='fence_apc'><meta_attributes>"
 		      "<nvpair name='target-role' value='Stopped'/></meta_attributes></primitive>");
-	take(102, "", "");
+	take(PACEMAKER_NOT_RUNNING, "", "");
 	is(survey.would_fence, true);
 }
 
@@ -214,7 +220,7 @@ static bool may_leave_running(const char *properties, const char *devices, int e
 TEST(survey_reports_fencing_that_may_leave_a_node_running_even_if_pacemaker_is_stopped, setup)
 {
 	assert_false(may_leave_running("", DEVICE_FOR("a", "n2"), 0));
-	assert_true(may_leave_running(NVPAIR("have-watchdog", "true"), "", 102));
+	assert_true(may_leave_running(NVPAIR("have-watchdog", "true"), "", PACEMAKER_NOT_RUNNING));
 	assert_true(may_leave_running("", DEVICE("a", "fence_sbd", ""), 0));
 	assert_true(may_leave_running("", DEVICE_FOR("a", "n2") DEVICE("b", "fence_scsi", ""), 0));
 }

@@ -18,7 +18,7 @@ refuses() {
 # add_on_a_terminal ANSWER...
 add_on_a_terminal() {
 	cib_remember
-	printf '%s\n' "$@" | node_exec 1 env PATH="$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" \
+	printf '%s\n' "$@" | node_exec 1 env PATH="$RIG_DIR/cib_file:$RIG_BUILD:$PATH" CIB_file="$RIG_ST/cib.xml" \
 		script -qec 'qdisk-tool add-disk /dev/qlun' /dev/null > "$RIG_ST/output" &
 	tool_pid=$!
 }

@@ -77,7 +77,7 @@ tool_start() {
 	[ -z "${live_cib:-}" ] || cib=()
 	cib_remember
 	# shellcheck disable=SC2016,SC2086 # expanded inside; $launcher is a list of words
-	node_exec 1 ${launcher:-} env PATH="$RIG_BUILD:$PATH" "${cib[@]}" \
+	node_exec 1 ${launcher:-} env PATH="$RIG_DIR/cib_file:$RIG_BUILD:$PATH" "${cib[@]}" \
 		sh -c 'echo $$ > /run/tool.pid; exec "$@"' sh \
 		"$RIG_BUILD/qdisk-tool" "$@" < /dev/null > "$RIG_ST/output" 2>&1 &
 	tool_pid=$!

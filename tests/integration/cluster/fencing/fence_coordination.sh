@@ -24,7 +24,7 @@ boot() {
 	for n in 1 2; do
 		node_off "$n" || node_power_cut "$n"
 		node_boot "$n"
-		[ "$1" != fence_qdisk ] || node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,readconf}} /usr/sbin
+		[ "$1" != fence_qdisk ] || node_exec "$n" install -m 755 "$RIG_BUILD"/{fence_qdisk,qdisk-{fence-helper,run-agent,run-client,readconf}} /usr/sbin
 	done
 	{
 		if [ "$1" = fence_qdisk ]; then primitive fence stonith:fence_qdisk; else fence_device monitor=5; fi
