@@ -42,7 +42,8 @@ removal() {
 }
 removal_asks_first() {
 	printf '#!/bin/sh\nprintf "Total votes: 2\\nQuorum: 2\\n 0 1 Qdevice\\n"\n' > "$dir/corosync-quorumtool"
-	chmod 755 "$dir/corosync-quorumtool"
+	printf '#!/bin/sh\nexec "$@"\n' > "$dir/qdisk-run-client"
+	chmod 755 "$dir/corosync-quorumtool" "$dir/qdisk-run-client"
 	removal 1 && ! removal 0 && grep -q "needs the quorum disk vote for quorum" "$dir/log"
 }
 
