@@ -86,7 +86,7 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 
 # undefined.sh uses valgrind, which cannot run a program that has sanitizers.
 check_unit := $(unit_programs) $(if $(SANITIZE),,tests/unit/engine/undefined.sh) tests/lib/tools/run_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,layers libc docs jobs page_edit bench_report mutants)
+check_text := $(patsubst %,tests/lint/%.sh,layers clients libc docs jobs page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh
 check_mutants := tests/mutants/run.sh
@@ -116,7 +116,7 @@ check_long := $(patsubst %,tests/integration/cluster/%.sh, \
 # What users run first, and the main guarantees, on real corosync. The longest script comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
 	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data \
-	cman/cman_tool_single fencing/listener)
+	cman/cman_tool_single fencing/listener security/foreign_sockets)
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
@@ -147,7 +147,7 @@ suite_mutants = $(check_mutants)
 needs_mutants = all $(unit_programs) $T/sim
 suite_fuzz = $(check_fuzz)
 suite_device = $(pairs) $(check_device) $(check_heuristics)
-needs_device = all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun
+needs_device = all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun $T/cluster/local_user
 suite_cluster = $(lanes) $(check_cman) $(check_cluster)
 needs_cluster = all $(helpers)
 suites_without_root := unit sim model mutants fuzz

@@ -3,13 +3,17 @@
  *
  *	local_user ask SOCKET		request the status in a tight loop
  *	local_user linger SOCKET	make the daemon release sockets whose close takes an hour
- *	local_user serve NAME...	impersonate corosync's IPC services, and never reply
+ *	local_user serve NAME...	hold these sockets, and report each handshake without a reply
+ *	local_user flap NAME...		the same, but take and release the names in a loop
+ *	local_user clog NAME...		hold them with a full backlog
+ *	local_user shadow NAME		hold a datagram socket, which can have the name of a real server
+ *
+ * A NAME is that of a libqb server, or the path of a socket file.
  *
  * The program prints "ready" once the attack has started.
  */
 #include <netinet/in.h>
-#include <qb/qbipcs.h>
-#include <qb/qbloop.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -19,6 +23,8 @@
 #include <sys/time.h>
 #include <sys/un.h>
 #include <unistd.h>
+
+#include "io/system/file.h"
 
 /* ---- ask ---- */
 
@@ -156,59 +162,107 @@ static int linger(const char *path)
 	return 0;
 }
 
-/* ---- serve ---- */
+/* ---- serve, flap, clog and shadow ---- */
 
-static qb_loop_t *loop;
+#define NAMES_MAX  32u
+#define REQUEST_MS 10000
+#define FLAP_MS	   1
 
-static int32_t job_add(enum qb_loop_priority p, void *data, qb_loop_job_dispatch_fn fn)
+static struct sockaddr_un address_of(const char *name)
 {
-	return qb_loop_job_add(loop, p, data, fn);
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+
+	(void)snprintf(address.sun_path + (name[0] != '/'), sizeof(address.sun_path) - 1, "%s",
+		       name);
+	return address;
 }
 
-static int32_t dispatch_add(enum qb_loop_priority p, int32_t fd, int32_t events, void *data,
-			    qb_ipcs_dispatch_fn_t fn)
+static int name_take(const char *name, int backlog)
 {
-	return qb_loop_poll_add(loop, p, fd, events, data, fn);
+	const struct sockaddr_un address = address_of(name);
+	const int fd = socket(AF_UNIX, SOCK_STREAM, 0);
+
+	must(bind(fd, (const struct sockaddr *)&address, sizeof(address)) == 0, name);
+	must(listen(fd, backlog) == 0, name);
+	return fd;
 }
 
-static int32_t dispatch_mod(enum qb_loop_priority p, int32_t fd, int32_t events, void *data,
-			    qb_ipcs_dispatch_fn_t fn)
+/* Accept one client, and report it if it sends anything. */
+static void client_report(int server, const char *name)
 {
-	return qb_loop_poll_mod(loop, p, fd, events, data, fn);
+	struct pollfd client = { .fd = accept(server, NULL, NULL), .events = POLLIN };
+	struct ucred peer = { .pid = 0 };
+	socklen_t size = sizeof(peer);
+	char program[32] = "", byte;
+
+	if (poll(&client, 1, REQUEST_MS) == 1 && recv(client.fd, &byte, 1, 0) == 1) {
+		(void)getsockopt(client.fd, SOL_SOCKET, SO_PEERCRED, &peer, &size);
+		(void)file_read(program, sizeof(program), "/proc/%d/comm", peer.pid);
+		(void)printf("handshake on %s from %.*s\n", name, (int)strcspn(program, "\n"),
+			     program);
+	}
+	(void)close(client.fd);
 }
 
-static int32_t dispatch_del(int32_t fd)
+/* Hold the names until no client has connected for `idle_ms`, which is -1 for ever. */
+static void names_hold(char **names, int idle_ms, bool announce)
 {
-	return qb_loop_poll_del(loop, fd);
-}
+	struct pollfd servers[NAMES_MAX];
+	unsigned count = 0;
 
-static int32_t on_message(qb_ipcs_connection_t *c, void *data, size_t size)
-{
-	(void)c, (void)data, (void)size;
-	return 0;
+	for (; count < NAMES_MAX && names[count]; count++)
+		servers[count] =
+			(struct pollfd){ .fd = name_take(names[count], 128), .events = POLLIN };
+	if (announce)
+		(void)puts("ready");
+	while (poll(servers, count, idle_ms) > 0) {
+		for (unsigned i = 0; i < count; i++) {
+			if (servers[i].revents)
+				client_report(servers[i].fd, names[i]);
+		}
+	}
+	while (count > 0)
+		(void)close(servers[--count].fd);
 }
 
 static int serve(char **names)
 {
-	struct qb_ipcs_service_handlers handlers = { .msg_process = on_message };
-	struct qb_ipcs_poll_handlers polls = { .job_add = job_add,
-					       .dispatch_add = dispatch_add,
-					       .dispatch_mod = dispatch_mod,
-					       .dispatch_del = dispatch_del };
+	names_hold(names, /* idle_ms */ -1, /* announce */ true);
+	return 1;
+}
 
-	loop = qb_loop_create();
+_Noreturn static int flap(char **names)
+{
+	for (bool first = true;; first = false) {
+		names_hold(names, FLAP_MS, first);
+		(void)poll(NULL, 0, FLAP_MS);
+	}
+}
+
+/* A backlog of 0 is full with one connection. */
+_Noreturn static int backlog_fill(char **names)
+{
 	for (; *names; names++) {
-		qb_ipcs_service_t *s = qb_ipcs_create(*names, 0, QB_IPC_SHM, &handlers);
+		const struct sockaddr_un address = address_of(*names);
 
-		qb_ipcs_poll_handlers_set(s, &polls);
-		if (qb_ipcs_run(s) != 0) {
-			perror(*names);
-			return 1;
-		}
+		(void)name_take(*names, /* backlog */ 0);
+		(void)connect(socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0),
+			      (const struct sockaddr *)&address, sizeof(address));
 	}
 	(void)puts("ready");
-	qb_loop_run(loop);
-	return 0;
+	for (;;)
+		(void)pause();
+}
+
+_Noreturn static int shadow(const char *name)
+{
+	const struct sockaddr_un address = address_of(name);
+	const int fd = socket(AF_UNIX, SOCK_DGRAM, 0);
+
+	must(bind(fd, (const struct sockaddr *)&address, sizeof(address)) == 0, name);
+	(void)puts("ready");
+	for (;;)
+		(void)pause();
 }
 
 int main(int argc, char **argv)
@@ -220,5 +274,11 @@ int main(int argc, char **argv)
 		return linger(argv[2]);
 	if (argc > 2 && strcmp(argv[1], "serve") == 0)
 		return serve(argv + 2);
+	if (argc > 2 && strcmp(argv[1], "flap") == 0)
+		return flap(argv + 2);
+	if (argc > 2 && strcmp(argv[1], "clog") == 0)
+		return backlog_fill(argv + 2);
+	if (argc == 3 && strcmp(argv[1], "shadow") == 0)
+		return shadow(argv[2]);
 	return 2;
 }

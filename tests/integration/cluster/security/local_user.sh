@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # local_user.sh: check that an unprivileged local user can neither disrupt qdiskd, nor control
-# it, nor read its secrets.
+# it, nor read its secrets. See also foreign_sockets.sh.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 export LOCAL_USER=${LOCAL_USER:-$RIG_BUILD/tests/cluster/local_user}
@@ -21,17 +21,6 @@ user_gone() { refute node_exec "$1" pgrep -u 65534 > /dev/null; }
 user_end() {
 	node_exec "$1" pkill -KILL -u 65534
 	await 90 user_gone "$1"
-}
-
-# While corosync is not running, any user can bind the names of its sockets. Such a server must not
-# be trusted, because its replies would determine which commands run as root.
-fake_corosync_of_a_user_is_not_trusted() {
-	user_begin 1 65534 "$LOCAL_USER" serve cmap cfg cpg quorum votequorum
-	refute node_exec 1 timeout 30 "$RIG_BUILD/qdiskd" -f -c /etc/cluster/cluster.conf > "$RIG_ST/output" 2>&1
-	grep -q 'corosync is not running on this node' "$RIG_ST/output"
-	refute node_exec 1 timeout 30 "$RIG_BUILD/cman_tool" status > "$RIG_ST/output" 2>&1
-	grep -q 'is it running' "$RIG_ST/output"
-	user_end 1
 }
 
 all_agree() { two_agree; }
@@ -170,7 +159,6 @@ secrets_in_the_configuration_are_shown_only_to_root() {
 }
 
 cluster_start 2 votes=1 heuristics='<heuristic program="true s3cret" score="1" interval="2"/>'
-scenario fake_corosync_of_a_user_is_not_trusted
 scenario cluster_starts
 scenario descriptors_from_a_user_block_neither_socket
 scenario root_does_not_depend_on_the_public_socket
