@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "helper.h"
+#include "io/config/tree.h"
 #include "io/fence/session.h"
 #include "io/pacemaker/cib_change.h"
 
@@ -19,6 +20,38 @@ static void status_remove(xmlDoc *doc)
 			return;
 		}
 	}
+}
+
+/* Exit if the text could end a line, a field, or a string in a script's XPath expression. */
+static void text_check(const char *text)
+{
+	const char *at = text;
+
+	while (qd_printable_length(at) > 0 && !strchr("|'", *at))
+		at += qd_printable_length(at);
+	if (*at)
+		helper_fail("in the CIB, a name or a fence delay has a control character, a quote "
+			    "or a '|' after \"%.*s\"; remove that character",
+			    (int)(at - text), text);
+}
+
+static void delay_check(const struct cib_delay *d)
+{
+	text_check(d->value);
+	text_check(d->saved);
+}
+
+/* Exit unless the scripts can read the lists line by line, and use the IDs in XPath expressions.
+ * Pacemaker checks the IDs too, but only if the CIB names a schema. */
+static void values_check(const struct cib *cib)
+{
+	for_each_below (e, cib->configuration, "primitive") {
+		if (xmlValidateName((const xmlChar *)clusterconf_get(e, "id"), /* space */ 0) != 0)
+			helper_fail(
+				"a resource in the CIB has an invalid ID; rename that resource");
+	}
+	cib_delays_visit(cib, delay_check);
+	cib_saved_settings_visit(cib, text_check);
 }
 
 /* Return the CIB in static memory, or exit. The parser's own messages could quote a password. */
@@ -39,6 +72,8 @@ static const struct cib *cib_load(const char *path)
 	if (!text || cib_parse((const char *)text, (size_t)size, &cib, error, sizeof(error)) != 0)
 		helper_fail("%s", error);
 	xmlFree(text);
+	if (cib.configuration)
+		values_check(&cib);
 	return &cib;
 }
 

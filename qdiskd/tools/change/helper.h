@@ -67,7 +67,9 @@ int helper_device_counted(char **args);
 /** Succeed if no node has a quorum device, and the cluster is quorate. */
 int helper_device_absent(char **args);
 
-/* ---- Pacemaker's configuration (cib_questions.c) ---- */
+/* ---- Pacemaker's configuration (cib_questions.c) ----
+ *
+ * These commands reject a CIB with an ID or a fence delay that a script could misread. */
 
 /**
  * CIB ID...: succeed if this CIB file has power fencing for each of these nodes, and no other kind

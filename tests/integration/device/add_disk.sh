@@ -93,6 +93,47 @@ add_refused() {
 	refuses "corosync is not running on this node" add
 }
 
+# ---- Values from outside, which bash must not evaluate ----
+
+# In arithmetic, this text makes bash report a division by 0.
+EXPRESSION=1/0
+
+# rejected_by_all TEXT: every change command reports this text, and neither evaluates nor changes anything.
+rejected_by_all() {
+	local words
+	for words in "add-disk $dev" "replace-disk $dev" remove-disk 'set token=4s' 'remove-node n2'; do
+		# shellcheck disable=SC2086	# a list of words
+		refuses "$1" node 1 "$BUILD/qdisk-tool" $words --yes < /dev/null && output_has 'nothing was changed' &&
+			! grep 'division by 0' "$tmp/out" && nothing_run || return 1
+	done
+}
+# cmap_value_rejected KEY VALUE TEXT
+cmap_value_rejected() {
+	cluster_runs pcs
+	sed -i "/^$1 /s|= .*|= $2|" "$tmp/map"
+	rejected_by_all "$3"
+}
+version_rejected() {
+	cluster_runs pcs
+	printf 'totem {\nconfig_version: %s\n}\n' $EXPRESSION >> "$tmp/n1/etc/corosync/corosync.conf"
+	rejected_by_all 'config_version in /etc/corosync/corosync.conf'
+}
+# cib_value_rejected ID DELAY TEXT: the CIB has no schema, and a fence device with this ID and delay.
+cib_value_rejected() {
+	cluster_runs pcs
+	cat > "$tmp/bin/cibadmin" <<-END
+		#!/bin/sh
+		cat << CIB
+		<cib validate-with="none"><configuration><resources>
+		<primitive id="$1" class="stonith" type="fence_x"><instance_attributes id="a">
+		<nvpair id="b" name="pcmk_delay_base" value="$2"/></instance_attributes></primitive>
+		</resources></configuration></cib>
+		CIB
+	END
+	chmod 755 "$tmp/bin/cibadmin"
+	refuses "$3" add --yes && output_has 'nothing was changed' && nothing_run
+}
+
 busy_pacemaker_is_not_stopped() {
 	cluster_runs pcs
 	printf '#!/bin/sh\nexit 75\n' > "$tmp/bin/cibadmin"
@@ -110,8 +151,19 @@ in_procedure() {
 	# shellcheck disable=SC2016	# expanded inside
 	node 1 bash -o pipefail -c '. qdisk-setup-common; . qdisk-cib; . qdisk-procedure; nodes_read; local_id=1; eval "$0"' "$1"
 }
+leaving_node_is_a_known_one() {
+	cluster_runs pcs
+	printf '%s\n' "nodelist.node.7.nodeid (str) = $EXPRESSION" "runtime.members.$EXPRESSION.status (str) = joined" >> "$tmp/map"
+	printf 'nodelist {\nnode {\nnodeid: 1\n}\n}\n' > "$tmp/without_n2"
+	[ -z "$(in_procedure 'leaving_node /etc/corosync/corosync.conf')" ] &&
+		[ "$(in_procedure "leaving_node $tmp/without_n2")" = 2 ]
+}
+checksums_are_validated() {
+	cluster_runs pcs
+	refuses 'n2: the reply' in_procedure "request() { reply='$EXPRESSION x'; }; node_check 2 x"
+}
 
-plan 8
+plan 16
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -122,5 +174,13 @@ check add_with_yes_keeps_a_file_system add_keeps_data
 check add_refuses_a_mirror mirror_refused
 check add_is_rejected_while_a_node_is_absent add_while_one_is_away
 check add_rejects_second_quorum_device_or_duplicate_label add_refused
+check node_id_from_corosync_is_not_evaluated cmap_value_rejected nodelist.node.1.nodeid $EXPRESSION nodelist.node.1.nodeid
+check own_id_from_corosync_is_not_evaluated cmap_value_rejected runtime.votequorum.this_node_id $EXPRESSION this_node_id
+check node_name_from_corosync_is_no_path cmap_value_rejected nodelist.node.1.name ../n2 'name of node 2'
+check config_version_is_not_evaluated version_rejected
+check id_from_the_cib_is_no_xpath_expression cib_value_rejected "a' or 'b" 5 'a resource in the CIB has an invalid ID'
+check delay_from_the_cib_is_one_line cib_value_rejected pdu '5&#10;x' 'a fence delay has a control character'
 check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
 check busy_corosync_hides_no_node busy_corosync_hides_no_node
+check leaving_node_is_one_that_was_validated leaving_node_is_a_known_one
+check reply_of_a_node_must_have_checksums checksums_are_validated

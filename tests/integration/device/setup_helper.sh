@@ -1,11 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# Tests the commands of qdisk-setup-helper that use the quorum disk, and how mkqdisk
+# Tests the commands of qdisk-setup-helper that use the quorum disk or the CIB, and how mkqdisk
 # reports a disk that fails. Needs root and loop devices; the failing disk needs /dev/fuse.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 5
+plan 6
 
 # helper STATUS ARG...: run the helper, and check its exit status.
 helper() { run "$BUILD/qdisk-setup-helper" "${@:2}" && want_rc "$1"; }
@@ -32,6 +32,24 @@ configured() {
 }
 check other_devices_are_reported no_quorum_disk
 check configured_disk_is_recognized_by_label_uuid_and_predecessor configured
+
+# ---- The CIB ----
+
+# delays_listed STATUS ID DELAY: list the delays of a CIB that has one fence device.
+delays_listed() {
+	cat > "$tmp/cib" <<-END
+		<cib><configuration><resources><primitive id="$2" class="stonith" type="fence_apc">
+		<instance_attributes><nvpair name="delay" value="$3"/></instance_attributes>
+		</primitive></resources></configuration></cib>
+	END
+	helper "$1" cib-list "$tmp/cib" delays-to-remove
+}
+forged_entries() {
+	delays_listed 0 a 5 && grep -qx 'a|delay|5' "$tmp/stdout" &&
+		delays_listed 1 a '5&#10;b' && want_stdout '' && want_stderr_has 'after "5"' &&
+		delays_listed 1 'a|b' 5 && delays_listed 1 "a'b" 5
+}
+check value_in_the_cib_cannot_forge_an_entry_of_a_list forged_entries
 
 # ---- A disk that fails ----
 
