@@ -177,7 +177,8 @@ queueing() {
 	map_finds 0 off A 0 && map_finds "0" "9 chk" A 0 &&
 		map_finds "1 queue_if_no_path" on A 0 multipath-queue && says "indefinitely" &&
 		map_finds "1 queue_if_no_path" "3 chk" A 0 multipath-queue && says "for 21000 ms" &&
-		map_finds "1 queue_if_no_path" "1 chk" A 0
+		map_finds "1 queue_if_no_path" "1 chk" A 0 &&
+		map_finds "1 queue_if_no_path" "1/0 chk" A 0 paths-unknown && says "multipathd's reply about quorum is invalid"
 }
 # A path is first marked as failed. If it stays unavailable, it is removed from the map.
 lost_path() {

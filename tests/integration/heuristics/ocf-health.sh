@@ -75,4 +75,22 @@ turns "red ends if the peer is unfit too" red yellow qdisk-health=yellow qdisk-s
 qdiskd_reports ''
 turns "node keeps its color if its own score is unknown" green green $green $scored
 
+# rejects NAME TEXT VARIABLE=VALUE...: a monitor reports this text, and does not evaluate "1/0".
+rejects() {
+	name=$1 text=$2
+	shift 2
+	run env PATH="$dir:$PATH" CIB_file="$dir/cib.xml" HA_RSCTMP="$dir" \
+		OCF_RESKEY_CRM_meta_on_node=n1 "$@" "$top/heuristics/ocf-health" monitor
+	grep -q "^ocf:qdisk:health: $text" "$dir/err" && ! grep -q division "$dir/err"
+	verdict "$name" $? "status $status: $(tr '\n' '|' <"$dir/err")"
+}
+
+qdiskd_reports 0
+echo 'red 1/0' >"$dir/qdisk-health-default.state"
+rejects "time in the state file is not evaluated" 'the time in'
+rejects "interval is not evaluated" 'the interval' OCF_RESKEY_CRM_meta_interval=1/0
+rejects "ID of the resource is no path" 'the ID' OCF_RESOURCE_INSTANCE=a/b
+qdiskd_reports 0 1/0
+rejects "reply of qdiskd is not evaluated" score_stable_ms
+
 finish

@@ -81,6 +81,7 @@ pacemaker_says "resource web is running on: n1 " "resource web is running on: n2
 verdict_is promoted_instance_is_the_owner 1 "$down"
 
 runs_on n2
+verdict_is count_that_is_no_number_is_not_evaluated 0 '' n1 1 1,2 running true cast '"1/0"'
 printf '#!/bin/sh\nexit 1\n' >"$dir/bin/qdisk-tool"
 verdict_is without_qdiskd_a_node_is_up 0 ''
 printf '#!/bin/sh\nexec sleep 60\n' >"$dir/bin/qdisk-tool"
