@@ -4,12 +4,14 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fnmatch.h>
 #include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "io/config/known_agents.h"
 #include "io/config/tree.h"
@@ -496,13 +498,30 @@ static void parameters_read(const struct clusterconf_element *e, struct cib_devi
 		MAX(device->status_timeout_ms, longest_ms(e, "pcmk_status_timeout"));
 }
 
+/*
+ * The helpers run a device's agent as root to read its metadata, so the type must not lead to any
+ * other program. Pacemaker takes its agents from /usr/sbin. The names of Linux-HA plugins are kept
+ * for their traits, and lead to no program.
+ */
+static bool is_agent(const char *type)
+{
+	char path[sizeof("/usr/sbin/") + QD_NODE_NAME_LEN];
+
+	if (strchr(type, '/'))
+		return fnmatch("external/*", type, FNM_PATHNAME) == 0;
+	(void)snprintf(path, sizeof(path), "/usr/sbin/%s", type);
+	return fnmatch("fence_*", type, 0) == 0 || agent_has_trait(type, AGENT_CANNOT_RACE) ||
+	       access(path, F_OK) == 0;
+}
+
 static void device_read(const struct clusterconf_element *top, const struct primitive *p,
 			struct cib *cib)
 {
 	struct cib_device *device = &cib->device[cib->device_count++];
+	const char *type = clusterconf_get(p->template ? p->template : p->own, "type");
 
 	name_copy(device->id, clusterconf_get(p->own, "id"), "?");
-	name_copy(device->agent, clusterconf_get(p->template ? p->template : p->own, "type"), "?");
+	name_copy(device->agent, type && is_agent(type) ? type : NULL, "?");
 	parameters_read(p->own, device);
 	parameters_read(p->template, device);
 	device->edit_restarts = cib_edit_restarts(cib, p->own);

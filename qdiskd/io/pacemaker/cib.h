@@ -49,7 +49,7 @@ struct cib_node {
  */
 struct cib_device {
 	char id[QD_NODE_NAME_LEN];
-	char agent[QD_NODE_NAME_LEN];	/* the resource's type, such as fence_ipmilan */
+	char agent[QD_NODE_NAME_LEN];	/* such as fence_ipmilan; "?" if the type is no agent */
 	char address[QD_NODE_NAME_LEN]; /* its parameter ip or ipaddr; "" if it has none */
 	qd_mask targets;		/* the nodes that it may fence */
 	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */

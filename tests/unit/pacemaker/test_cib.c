@@ -60,6 +60,40 @@ static const struct cib_device *device_of(const char *resources)
 	return &cib.device[0];
 }
 
+/* The helpers run the agent as root, with the directory / as the current one. */
+TEST(type_that_pacemaker_would_not_run_is_no_agent)
+{
+	static const char *const types[] = {
+		"/tmp/x",	    "tmp/x",
+		"../../tmp/x",	    "/tmp/fence_scsi",
+		"fence_a/../tmp/x", "external/../tmp/x",
+		"../bin/sort",	    "-c",
+		"no-such-program",
+	};
+	char resources[256];
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+		(void)snprintf(resources, sizeof(resources), PRIMITIVE("%s", ""), types[i]);
+		assert_string_equal(device_of(resources)->agent, "?");
+	}
+	assert_string_equal(
+		device_of("<template id='t' class='stonith' type='/tmp/x'/>" FROM_TEMPLATE(""))
+			->agent,
+		"?");
+}
+
+/* Every system has ldconfig in /usr/sbin. It stands for a site's agent with an unusual name. */
+TEST(agents_and_plugins_keep_their_type)
+{
+	static const char *const types[] = { "fence_new", "external/ssh", "suicide", "ldconfig" };
+	char resources[256];
+
+	for (size_t i = 0; i < sizeof(types) / sizeof(types[0]); i++) {
+		(void)snprintf(resources, sizeof(resources), PRIMITIVE("%s", ""), types[i]);
+		assert_string_equal(device_of(resources)->agent, types[i]);
+	}
+}
+
 TEST(node_is_excluded_from_the_targets_only_if_that_is_certain)
 {
 	static const struct {
