@@ -162,8 +162,15 @@ checksums_are_validated() {
 	cluster_runs pcs
 	refuses 'n2: the reply' in_procedure "request() { reply='$EXPRESSION x'; }; node_check 2 x"
 }
+# The fake journalctl prints a line of another user, unless it is asked only for those of root.
+reason_comes_only_from_root() {
+	# shellcheck disable=SC2016	# the script expands it
+	printf '#!/bin/sh\necho real\necho "$*" | grep -qw _UID=0 || echo forged\n' > "$tmp/bin/journalctl"
+	chmod 755 "$tmp/bin/journalctl"
+	[ "$(printf 'reason\n0\n' | node 1 unshare -m sh -c 'mount -t tmpfs none /run; exec qdisk-change-node')" = real ]
+}
 
-plan 16
+plan 17
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -184,3 +191,4 @@ check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
 check busy_corosync_hides_no_node busy_corosync_hides_no_node
 check leaving_node_is_one_that_was_validated leaving_node_is_a_known_one
 check reply_of_a_node_must_have_checksums checksums_are_validated
+check reason_for_a_failure_is_taken_only_from_roots_journal reason_comes_only_from_root
