@@ -3,6 +3,7 @@
 #include "quorum_file.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -336,12 +337,21 @@ static int node_remove(FILE *in, uint32_t node_id, FILE *out)
 	return walk_done(&w);
 }
 
+/* corosync.conf has no quoting, and any line with a '{' begins a section. */
+static bool fits_on_line(const char *key, const char *value)
+{
+	return fnmatch("*[!A-Za-z0-9_.-]*", key, 0) != 0 && fnmatch("*.", key, 0) != 0 &&
+	       !strstr(key, "..") && !strpbrk(value, "\n\r{");
+}
+
 int quorum_file_edit(FILE *in, char *edit, FILE *out)
 {
 	const char *key = strsep(&edit, "=");
 
 	if (!edit)
 		return -ENODATA;
+	if (!fits_on_line(key, edit))
+		return -EILSEQ;
 	if (strcmp(key, "remove-node") == 0)
 		return node_remove(in, (uint32_t)strtoul(edit, NULL, 10), out);
 	return value_set(in, key, edit, out);

@@ -52,7 +52,9 @@ int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs);
  *	remove-node=ID			Remove a node.
  *
  * @param edit  the text of the edit, which is modified
- * @return as above, or -ENODATA if the edit has no '=', or its outermost section is missing
+ * @return as above; -ENODATA if the edit has no '=', or its outermost section is missing; or -EILSEQ
+ *         if VALUE has a line break or a '{', or a part of KEY is empty or has other characters than
+ *         letters, digits, '_' and '-'
  */
 int quorum_file_edit(FILE *in, char *edit, FILE *out);
 

@@ -129,6 +129,10 @@ int helper_edit(char **args)
 		if (error == -ENODATA)
 			helper_fail("corosync.conf has no section for %s; see corosync.conf(5)",
 				    *edit);
+		if (error == -EILSEQ)
+			helper_fail("%s: corosync.conf cannot hold this name or its value; use a "
+				    "plain name, and a value without a line break or '{'",
+				    *edit);
 		(void)file_done(in, error);
 		if (fflush(out) != 0 || ferror(out))
 			helper_fail("a temporary file cannot be written: %m");

@@ -128,3 +128,14 @@ TEST(remove_node_deletes_only_the_section_with_that_id)
 	is(edit(rest, "remove-node=3"), 0);
 	assert_string_equal(output, rest);
 }
+
+TEST(edit_that_would_change_the_structure_of_the_file_is_rejected)
+{
+	static const char *const edits[] = {
+		"quorum.a=1\nb: 2", "quorum.a=1\rb", "quorum.a=b {", "quorum.a\nb=1", "quorum.a{=1",
+		"quorum.}=1",	    "quorum.#a=1",   "quorum.a:b=1", "quorum..a=1",   "quorum.=1",
+	};
+
+	for (size_t i = 0; i < sizeof(edits) / sizeof(edits[0]); i++)
+		is(edit("quorum {\n}\n", edits[i]), -EILSEQ);
+}
