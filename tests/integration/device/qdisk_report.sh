@@ -65,13 +65,22 @@ common_words_remain() {
 	grep 'cluster alpha, host n1, link eth0, file /etc/corosync/corosync.conf' "$out/journal"
 }
 existing_file_is_refused() { ! qdisk-tool report "$tmp/first"; }
+# While the report is collected, a user could replace the unfinished archive in a directory of theirs.
+link_is_not_followed() {
+	mkdir "$tmp/theirs" && echo kept > "$tmp/victim" || return 1
+	printf '#!/bin/sh\nln -sfv %s %s.* > %s\n' "$tmp"/{victim,theirs/archive,linked} > "$tmp/theirs/journalctl"
+	chmod +x "$tmp/theirs/journalctl"
+	PATH=$tmp/theirs:$PATH qdisk-tool report "$tmp/theirs/archive" && grep -E 'archive[.][[:alnum:]]{6}' "$tmp/linked" &&
+		grep -x kept "$tmp/victim" && tar -tf "$tmp/theirs/archive"
+}
 
-plan 42
+plan 43
 check secrets_are_removed report_is_clean first
 check other_facts_remain facts_remain
 check common_words_do_not_cut_messages common_words_remain
 check saved_fence_delay_remains grep '"30s"' "$out/cib.xml"
 check saved_policy_does_not_cut_messages grep stopping "$out/journal"
+check link_in_place_of_the_archive_is_not_followed link_is_not_followed
 check archive_is_private test "$(stat -c %a "$tmp/first")" = 600
 check dead_daemon_is_listed grep '^status:' "$out/MISSING"
 check existing_file_is_refused existing_file_is_refused
