@@ -18,6 +18,7 @@
 #include "daemon/status/client.h"
 #include "daemon/status/server.h"
 #include "io/system/clock.h"
+#include "io/system/file.h"
 #include "io/system/pidfd.h"
 #include "tools/client/text.h"
 
@@ -79,7 +80,7 @@ static int ask(const char *socket, const char *request, char reply[REPLY_MAX])
  */
 static bool signal_starting(const char *socket)
 {
-	char path[64], program[4096], *name;
+	char path[64], program[4096], status[1024], *name;
 	FILE *file = strcmp(socket, STATUS_SOCKET) == 0 ? fopen(PID_FILE, "re") : NULL;
 	int pid = 0, fd = file && fscanf(file, "%d", &pid) == 1 && pid > 0 ? pidfd_of(pid) : -1;
 	bool sent = false;
@@ -91,13 +92,15 @@ static bool signal_starting(const char *socket)
 		return false;
 	/*
 	 * Verify that the process is qdiskd, now that the pidfd pins its identity. Use exe, because
-	 * comm briefly has a different value after an exec.
+	 * comm briefly has a different value after an exec. After a crash, the PID may belong to any user.
 	 */
 	(void)snprintf(path, sizeof(path), "/proc/%d/exe", pid);
 	size = readlink(path, program, sizeof(program) - 1);
 	program[size > 0 ? size : 0] = '\0';
 	name = strrchr(program, '/');
-	if (name && begins(name, "/qdiskd")) /* " (deleted)" may follow */
+	if (name && begins(name, "/qdiskd") && /* " (deleted)" may follow */
+	    file_read(status, sizeof(status), "/proc/%d/status", pid) &&
+	    strstr(status, "\nUid:\t0\t"))
 		sent = pidfd_kill(fd, SIGHUP) == 0;
 	(void)close(fd);
 	return sent;

@@ -46,6 +46,19 @@ locks_of_a_user_block_neither_startup_nor_heuristic() {
 	user_end 2
 }
 
+# After a crash, the PID in qdiskd's file can become that of a user's process with the same name.
+process_of_a_user_is_not_taken_for_qdiskd() {
+	qdiskd_stop 2
+	node_exec 2 cp /bin/bash /run/qdiskd-of-a-user
+	# shellcheck disable=SC2016	# for the shell in the node
+	user_begin 2 65534 /run/qdiskd-of-a-user -c 'echo $$; echo ready; sleep 600; :'
+	head -n 1 "$RIG_ST/n2/user.out" | node_exec 2 tee /run/qdiskd.pid > /dev/null
+	refute node_exec 2 "$RIG_BUILD/qdisk-tool" reload
+	user_end 2
+	qdiskd_start 2
+	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) two_agree
+}
+
 # The names of libqb's files contain the pid. The user creates those files for the next 1000 pids.
 files_of_a_user_do_not_block_startup() {
 	local first started=0
@@ -165,6 +178,7 @@ scenario root_does_not_depend_on_the_public_socket
 scenario privileged_requests_from_a_user_are_rejected
 scenario secrets_in_the_configuration_are_shown_only_to_root
 scenario locks_of_a_user_block_neither_startup_nor_heuristic
+scenario process_of_a_user_is_not_taken_for_qdiskd
 scenario files_of_a_user_do_not_block_startup
 scenario status_requests_are_served_without_realtime_priority
 tap_done
