@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <time.h>
 #include <unistd.h>
 #include <sys/sysmacros.h>
@@ -19,16 +20,18 @@
 static bool use_mounted(dev_t rdev, char ret_text[MK_USE_MAX])
 {
 	FILE *f = fopen("/proc/self/mountinfo", "re");
-	char line[4096], where[256];
+	char *line = NULL, where[256];
+	size_t size = 0;
 	unsigned major_id, minor_id;
 	bool found = false;
 
 	if (!f)
 		return false;
-	while (!found && fgets(line, sizeof(line), f)) {
+	while (!found && getline(&line, &size, f) > 0) {
 		found = sscanf(line, "%*u %*u %u:%u %*s %255s", &major_id, &minor_id, where) == 3 &&
 			makedev(major_id, minor_id) == rdev;
 	}
+	free(line);
 	(void)fclose(f); /* read only */
 	if (found)
 		(void)snprintf(ret_text, MK_USE_MAX, "it is mounted on %s", where);

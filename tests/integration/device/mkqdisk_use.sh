@@ -6,7 +6,7 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 9
+plan 10
 
 still() { # LABEL: the device must have this label
 	"$LUN_TOOL" decode "$dev" | grep -q "^label: name=$1 " || because "the label is not '$1'"
@@ -51,6 +51,25 @@ mounted_elsewhere() {
 	return $rc2
 }
 check legacy_24_device_mounted_in_another_namespace_is_refused mounted_elsewhere
+
+# A user can choose the path of a FUSE mount. The end of this one looks like a line of mountinfo at
+# the offset where a buffer of 4096 bytes would split it. A vertical tab is not escaped there.
+long_mount_point() {
+	loop 1M 512
+	label "$dev" old || return 1
+	cat > "$tmp/inside" <<-'END'
+		dev=$1 path=$2/long
+		for _ in {1..5}; do path+=/$(printf '%200s' ''); done
+		forged=$(printf '1\v1\v%d:%d\v/\v/forged' "0x$(stat -c %t "$dev")" "0x$(stat -c %T "$dev")")
+		path=${path:0:${#2} + 5 + (4000 - ${#2}) / 4}/$(printf '\v%.0s' {1..200})$forged
+		mkdir -p "$path" && mount -t tmpfs none "$path" || exit 9
+		cut -b 4096- /proc/self/mountinfo | grep -q "^$(printf '\v')*$forged" || exit 8
+		exec "$3" -y --overwrite -c "$dev" -l new
+	END
+	run unshare -m --propagation private bash "$tmp/inside" "$dev" "$tmp" "$MKQDISK"
+	want_rc 0 && still new
+}
+check long_mount_point_cannot_forge_a_mount_of_the_device long_mount_point
 
 held() {
 	local rc2=0
