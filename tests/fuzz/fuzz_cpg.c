@@ -122,6 +122,12 @@ int cs_call_end(struct cs_call *call, int rc)
 	return rc;
 }
 
+bool cs_device_known(struct cs *cs)
+{
+	(void)cs;
+	return false;
+}
+
 bool cs_gone(int rc)
 {
 	return rc == CS_ERR_LIBRARY || rc == CS_ERR_BAD_HANDLE;

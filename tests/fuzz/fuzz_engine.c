@@ -127,7 +127,9 @@ static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,
 		MUST(good_until_ms <= s->self.completed_start_ms + (TKO - 1) * INTERVAL_MS);
 		MUST(engine.label_io == QD_IO_OK);
 		MUST(s->master && is_node(s->master));
-		MUST(s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER);
+		/* A node that has stepped down for a higher-ranked one may keep its vote. */
+		MUST(s->role == QD_STATE_RUN || s->role == QD_STATE_MASTER ||
+		     (s->role == QD_STATE_NONE && s->ranking.keeps_vote));
 	}
 	w.asked.seq = seq;
 	w.asked.ring = ring;
