@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "core/format/bytes.h"
 
@@ -83,6 +85,16 @@ char *fuzz_text(struct fuzz *f)
 	(void)fuzz_bytes(f, text, size);
 	text[size] = '\0';
 	return text;
+}
+
+int fuzz_file(const void *data, size_t size)
+{
+	int fd = memfd_create("input", MFD_CLOEXEC);
+
+	MUST(fd >= 0);
+	MUST(write(fd, data, size) == (ssize_t)size);
+	MUST(lseek(fd, 0, SEEK_SET) == 0);
+	return fd;
 }
 
 /* ---- Sealing blocks ---- */

@@ -50,6 +50,9 @@ uint8_t *fuzz_rest(struct fuzz *f, size_t *ret_size);
 /* Like fuzz_rest(), but append a terminating NUL. */
 char *fuzz_text(struct fuzz *f);
 
+/* Return a descriptor, at offset 0, of an in-memory file with these bytes. The caller closes it. */
+int fuzz_file(const void *data, size_t size);
+
 /*
  * A fuzzer cannot guess a CRC, so these functions "seal" a block: they correct the fields that the
  * bits of `how` select. Everything else keeps its fuzzed value.

@@ -8,7 +8,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
 #include <unistd.h>
 
 #include "io/config/clusterconf.h"
@@ -17,17 +16,6 @@
 #include "fuzz_params.h"
 
 static struct qd_config config;
-
-/* Return a descriptor of an in-memory file with these bytes, positioned at the start. */
-static int file_make(const uint8_t *data, size_t size)
-{
-	int fd = memfd_create("cluster.conf", MFD_CLOEXEC);
-
-	MUST(fd >= 0);
-	MUST(write(fd, data, size) == (ssize_t)size);
-	MUST(lseek(fd, 0, SEEK_SET) == 0);
-	return fd;
-}
 
 /*
  * Assert that a line of the generated corosync.conf is well-formed. Return 1 if it opens a section,
@@ -114,7 +102,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const char *path = is_corosync_conf(data, size) ? CONFIG_COROSYNC : CONFIG_FILE;
 	char error[CLUSTERCONF_ERROR_LEN] = "";
-	int fd = file_make(data, size), status;
+	int fd = fuzz_file(data, size), status;
 
 	((unsigned char *)&config)[0] = 0x77;
 	status = clusterconf_read(fd, path, &config, error, sizeof(error));
