@@ -114,6 +114,7 @@ static void area_check(struct tester *t)
 	if (c->stop == DISK_TEST_DUPLICATE_ID &&
 	    qd_test_marker_get(slot_of(t, t->area, own) + QD_HISTORY_OFFSET, &m))
 		memcpy(c->duplicate_host, m.host, sizeof(c->duplicate_host));
+	qd_text_clean(c->duplicate_host); /* any machine with access to the disk can choose it */
 }
 
 /* Time a read of the size that a daemon uses, then read all slots to observe every node. */
