@@ -96,7 +96,7 @@ check_device := $(filter $T/device/test_%,$(device_programs:%=$T/device/%)) $(so
 # These need large packages, which only check-all installs.
 check_large := $(patsubst %,tests/integration/device/%.sh,metrics report_layout)
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
-	discover probe pacemaker host texts liveness_msg cpg data redact editor cib_change marker
+	discover probe pacemaker host texts liveness_msg cpg data redact editor cib_change journal marker task guests
 check_fuzz := tests/fuzz/smoke.sh
 check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm)
 check_vm := tests/system/vm/vm.sh
