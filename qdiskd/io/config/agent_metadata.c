@@ -124,6 +124,11 @@ static bool takes(const struct clusterconf_agent *agent, const char *line)
 	return false;
 }
 
+bool clusterconf_agent_ignores_action(const struct clusterconf_agent *agent)
+{
+	return takes(agent, "option") && !takes(agent, "action");
+}
+
 static void report_unknown(const struct clusterconf_agent *agent, const char *args,
 			   clusterconf_finding_fn report, void *arg)
 {

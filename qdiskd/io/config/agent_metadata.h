@@ -12,6 +12,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+/** The script through which every fence agent is run. */
+#define QDISK_AGENT "qdisk-run-agent"
+
 /** Maximum number of parameters of one agent. */
 #define CLUSTERCONF_PARAMETERS_MAX 256u
 /** Buffer size for a parameter's name, option or default value, in bytes. */
@@ -43,6 +46,10 @@ struct clusterconf_agent {
  *         parameters
  */
 int clusterconf_agent(const char *xml, size_t size, struct clusterconf_agent *ret_agent);
+
+/** Return true if the agent has the old parameter "option" instead of "action". Such an agent would
+ * take a request for its status as one for its default action, which is to fence. */
+bool clusterconf_agent_ignores_action(const struct clusterconf_agent *agent);
 
 /**
  * Call `missing` with the path of each program that the agent requires but that is not installed. A

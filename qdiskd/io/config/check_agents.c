@@ -5,7 +5,7 @@
  *
  *	qdisk-check-agents FILE [NODE]
  *
- * FILE is a cluster.conf. The program runs "AGENT -o metadata" once for each agent, in parallel, and
+ * FILE is a cluster.conf. The program requests the metadata of each agent once, in parallel, and
  * prints one record per problem; see check_finding_parse(). The text has this form:
  *
  *	FILE:LINE: node n1, method power, device bmc1: PROBLEM
@@ -25,6 +25,7 @@
 #include "config.h"
 #include "agent_metadata.h"
 #include "io/system/command_output.h"
+#include "io/system/libexec.h"
 
 #define AGENTS_MAX   64u     /* distinct agents */
 #define METADATA_MAX 262144u /* bytes; the largest in fence-agents is about 30,000 */
@@ -42,7 +43,13 @@
 #define ACTION	  "error\tfence-action"
 #define DELAY	  "warning\tfence-delay"
 
+#define NOT_TESTED \
+	"%.60s is not known to obey the action, so it is run only to fence and is not tested"
+
 enum { AGENTS_DONE = 0, AGENTS_USAGE = 2, AGENTS_CONFIG = 3 };
+
+/* The exit status of QDISK_AGENT for an agent that it has not run. */
+enum { AGENT_UNKNOWN = 120 };
 
 struct agent {
 	const char *name;
@@ -158,10 +165,12 @@ static struct agent *agent_of(struct agents *a)
 static void metadata_start(struct agent *g)
 {
 	static const char path[] = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
-	const char *const argv[] = { "/usr/bin/env", "-i",    path, "timeout",	"-k", "1",
-				     DEADLINE_S,     g->name, "-o", "metadata", NULL };
+	char script[QD_PATH_LEN];
+	const char *const argv[] = { "/usr/bin/env", "-i",   path,    "timeout", "-k",	     "1",
+				     DEADLINE_S,     script, g->name, "-o",	 "metadata", NULL };
 
-	(void)command_pipe_open(argv[0], argv, COMMAND_READ_QUIET, &g->command);
+	if (libexec_path(QDISK_AGENT, script))
+		(void)command_pipe_open(argv[0], argv, COMMAND_READ_QUIET, &g->command);
 }
 
 /* Start the current device's agent, unless it has been started. Its output is read later. */
@@ -181,8 +190,8 @@ static void agent_start(struct agents *a)
 /* Read and parse an agent's metadata on its first use, or report why that failed. */
 static void agent_read(struct agents *a, struct agent *g)
 {
-	static const char remedy[] = "run the agent with '-o metadata' to find the cause; its "
-				     "parameters were not checked";
+	static const char remedy[] = "check the device's parameters manually, and see "
+				     "qdisk-from-cman(7), \"Custom fence scripts\"";
 	static char xml[METADATA_MAX];
 	size_t n = g->command.stream ? fread(xml, 1, sizeof(xml), g->command.stream) : 0;
 	int status = command_pipe_close(&g->command), code = WEXITSTATUS(status);
@@ -202,11 +211,15 @@ static void agent_read(struct agents *a, struct agent *g)
 	else if (code == 126)
 		finding_report(a, MISSING, "make the agent executable with 'chmod 755'",
 			       "agent %.60s cannot be executed", g->name);
+	else if (code == AGENT_UNKNOWN)
+		finding_report(a, METADATA, remedy, NOT_TESTED, g->name);
 	else if (n == 0)
 		finding_report(a, METADATA, remedy, "'%.60s -o metadata' printed nothing", g->name);
 	else if (clusterconf_agent(xml, n, &g->metadata) != 0)
 		finding_report(a, METADATA, remedy,
 			       "'%.60s -o metadata' did not print valid agent metadata", g->name);
+	else if (clusterconf_agent_ignores_action(&g->metadata))
+		finding_report(a, METADATA, remedy, NOT_TESTED, g->name);
 	else
 		g->known = true;
 }
@@ -228,14 +241,11 @@ static bool device_is_new(struct agents *a)
 static void on_finding(void *arg, enum clusterconf_wrong wrong, bool device, const char *attribute,
 		       const char *other)
 {
+	static const char remedy[] =
+		"correct the device's parameters; the agent's manual lists the valid ones";
 	struct agents *a = arg;
 	const char *agent = qd_config_text(&a->config, a->use.device->agent);
-	char remedy[320];
 
-	(void)snprintf(remedy, sizeof(remedy),
-		       "correct the device's parameters; '%.60s -o metadata' lists the "
-		       "valid ones",
-		       agent);
 	switch (wrong) {
 	case CLUSTERCONF_UNKNOWN_ATTRIBUTE:
 		if (device || a->new_device)

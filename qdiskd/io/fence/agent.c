@@ -35,54 +35,63 @@ static void agent_start(struct fence_session *s, struct runner_job *command,
 
 /* ---- Metadata ---- */
 
-const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s, const char *agent)
+const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s,
+						     enum fence_source source, const char *agent)
 {
+	const struct runner_command requests[] = {
+		[FENCE_IN_CONF] = { .args = { agent, "-o", "metadata" } },
+		[FENCE_IN_CIB] = { .args = { agent }, .input = "action=metadata\n" },
+	};
 	struct runner_job command = { .output_max = METADATA_MAX };
 
-	if (strcmp(s->metadata_agent, agent) == 0)
+	if (s->metadata_source == source && strcmp(s->metadata_agent, agent) == 0)
 		return &s->metadata;
+	s->metadata_source = source;
 	(void)snprintf(s->metadata_agent, sizeof(s->metadata_agent), "%s", agent);
 	memset(&s->metadata, 0, sizeof(s->metadata));
 	command.output = malloc(METADATA_MAX);
 	if (!command.output)
 		return &s->metadata;
-	agent_start(s, &command, (struct runner_command){ .args = { agent, "-o", "metadata" } });
+	agent_start(s, &command, requests[source]);
 	s->metadata_status = runner_job_finish(&s->runner, &command, METADATA_TIMEOUT_MS);
 	/* If the output is not valid metadata, the structure stays empty. */
 	(void)clusterconf_agent(command.output, command.output_size, &s->metadata);
+	if (source == FENCE_IN_CONF && clusterconf_agent_ignores_action(&s->metadata))
+		memset(&s->metadata, 0, sizeof(s->metadata));
 	free(command.output);
 	return &s->metadata;
 }
 
-bool fence_agent_missing(struct fence_session *s, const char *agent)
+bool fence_agent_missing(struct fence_session *s, enum fence_source source, const char *agent)
 {
-	(void)fence_agent_metadata(s, agent); /* only the exit status matters */
+	(void)fence_agent_metadata(s, source, agent); /* only the exit status matters */
 	return s->metadata_status == AGENT_NOT_FOUND;
 }
 
 /* The name counts too, so that a failure to read the metadata cannot skip the key check. */
-bool fence_agent_uses_keys(struct fence_session *s, const char *agent)
+bool fence_agent_uses_keys(struct fence_session *s, enum fence_source source, const char *agent)
 {
-	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, source, agent);
 
 	return (metadata->fabric_fencing && metadata->on_target) ||
 	       agent_has_trait(agent, AGENT_USES_KEYS);
 }
 
-enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent, const char *args)
+enum fence_effect fence_agent_effect(struct fence_session *s, enum fence_source source,
+				     const char *agent, const char *args)
 {
 	const struct clusterconf_agent *metadata;
 	char value[CLUSTERCONF_WORD_LEN];
 
 	if (agent_has_trait(agent, AGENT_POWER_PLUGIN))
 		return FENCE_EFFECT_POWER;
-	metadata = fence_agent_metadata(s, agent);
+	metadata = fence_agent_metadata(s, source, agent);
 	if (agent_has_trait(agent, AGENT_NO_EFFECT))
 		return FENCE_EFFECT_NONE;
 
 	/* The node keeps running if the agent needs unfencing, or with fence_azure_arm's
 	 * network_fencing. */
-	if (metadata->fabric_fencing || fence_agent_uses_keys(s, agent))
+	if (metadata->fabric_fencing || fence_agent_uses_keys(s, source, agent))
 		return FENCE_EFFECT_STORAGE;
 	if (agent_args_get(args, "network_fencing network-fencing", value, sizeof(value)) &&
 	    !qd_text_is_one_of(value, strlen(value), "0 no off false"))
@@ -116,7 +125,7 @@ static uint64_t parameter_ms(const char *name, size_t size, const char *value)
 
 uint64_t fence_agent_timeout_ms(struct fence_session *s, const char *agent, const char *args)
 {
-	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, FENCE_IN_CONF, agent);
 	uint64_t sum_ms = s->task.base_timeout_ms;
 	char value[CLUSTERCONF_WORD_LEN];
 
@@ -205,7 +214,7 @@ int fence_agent_run(struct fence_session *s, const char *agent, const char *args
 static enum fence_status status_run(struct fence_session *s, const char *agent, const char *args,
 				    char ret_error[RUNNER_TAIL + 1])
 {
-	const bool has_status = fence_agent_metadata(s, agent)->has_status;
+	const bool has_status = fence_agent_metadata(s, FENCE_IN_CONF, agent)->has_status;
 	struct runner_job command;
 	int code = fence_agent_run(s, agent, args, has_status ? "status" : "monitor", &command);
 
@@ -242,11 +251,11 @@ static enum fence_status status_run_per_disk(struct fence_session *s, const char
 enum fence_status fence_agent_status(struct fence_session *s, const char *agent, const char *args,
 				     char ret_error[RUNNER_TAIL + 1])
 {
-	const struct clusterconf_agent *metadata = fence_agent_metadata(s, agent);
+	const struct clusterconf_agent *metadata = fence_agent_metadata(s, FENCE_IN_CONF, agent);
 	char disks[QD_FENCE_ARGS_MAX];
 
 	ret_error[0] = '\0';
-	if (fence_agent_missing(s, agent)) {
+	if (fence_agent_missing(s, FENCE_IN_CONF, agent)) {
 		(void)snprintf(ret_error, RUNNER_TAIL + 1, "the agent is not installed");
 		return FENCE_STATUS_FAILED;
 	}
@@ -262,7 +271,7 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
 		return FENCE_STATUS_UNSUPPORTED;
 
 	(void)agent_args_get(args, "devices", disks, sizeof(disks));
-	if (disks[strspn(disks, ", ")] && fence_agent_uses_keys(s, agent))
+	if (disks[strspn(disks, ", ")] && fence_agent_uses_keys(s, FENCE_IN_CONF, agent))
 		return status_run_per_disk(s, agent, args, disks, ret_error);
 	return status_run(s, agent, args, ret_error);
 }

@@ -33,34 +33,13 @@
 /* ---- What Pacemaker's success proves ---- */
 
 /* A fence_qdisk device stands for the node's methods in cluster.conf. */
-static bool own_methods_cut_power(struct fence_session *s)
-{
-	const struct qd_config *config = s->task.config;
-	const struct qd_config_node *node = qd_config_node_of(config, s->task.node_id);
-
-	for (uint32_t m = 0; node && m < node->method_count; m++) {
-		bool power = false;
-
-		for (uint32_t d = 0; d < node->method[m].device_count && !power; d++) {
-			const struct qd_fence_device *device = &node->method[m].device[d];
-
-			power = fence_agent_effect(s, qd_config_text(config, device->agent),
-						   qd_config_text(config, device->args)) ==
-				FENCE_EFFECT_POWER;
-		}
-		if (!power)
-			return false;
-	}
-	return true;
-}
-
 static enum fence_effect device_effect(struct fence_session *s, const struct cib_device *device)
 {
 	if (device->isolates)
 		return FENCE_EFFECT_STORAGE;
 	if (!agent_has_trait(device->agent, AGENT_NEEDS_QDISKD))
-		return fence_agent_effect(s, device->agent, "");
-	return own_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
+		return fence_agent_effect(s, FENCE_IN_CIB, device->agent, "");
+	return fence_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
 }
 
 /* Return true if this node's own reservation key is not found. The disks may then have no
@@ -82,7 +61,7 @@ static bool success_is_doubtful(struct fence_session *s, const char *agent)
 	const struct qd_config_node *node = qd_config_node_of(s->task.config, s->task.node_id);
 	const char *reason = NULL;
 
-	if (fence_agent_uses_keys(s, agent) && own_key_is_lost(s, agent))
+	if (fence_agent_uses_keys(s, FENCE_IN_CIB, agent) && own_key_is_lost(s, agent))
 		reason = "does not find this node's own reservation key";
 	else if (node && fence_agent_untrusted(s, node->name, agent))
 		reason = "has reported a running node as off";

@@ -134,8 +134,9 @@ static enum fence_outcome report_off(struct fence_session *s, const struct teste
 		record_create(s, t->node, t->agent);
 		return report(s, t, FENCE_REPORTED_OFF,
 			      "FAILS: it reports the node as off, but the node is running; ",
-			      fence_agent_uses_keys(s, t->agent) ? "the reservation key is missing"
-								 : "check the plug or address");
+			      fence_agent_uses_keys(s, FENCE_IN_CONF, t->agent)
+				      ? "the reservation key is missing"
+				      : "check the plug or address");
 	}
 	if (fence_agent_untrusted(s, t->node, t->agent))
 		return report(s, t, FENCE_REPORTED_OFF,
@@ -206,7 +207,7 @@ static bool method_can_fence(struct fence_session *s, const struct qd_fence_meth
 		const enum agent_action action = agent_args_action(args);
 
 		if ((action == AGENT_ACTION_REBOOT || action == AGENT_ACTION_OFF) &&
-		    fence_agent_effect(s, agent, args) != FENCE_EFFECT_NONE)
+		    fence_agent_effect(s, FENCE_IN_CONF, agent, args) != FENCE_EFFECT_NONE)
 			return true;
 	}
 	return false;

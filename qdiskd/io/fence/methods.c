@@ -123,9 +123,9 @@ static bool step_fence(struct fence_session *s, const struct step *step, const c
 		return false;
 	if (!step_run(s, step, action))
 		return false;
-	if (fence_agent_uses_keys(s, step->agent) && !reservation_holds(s, step))
+	if (fence_agent_uses_keys(s, FENCE_IN_CONF, step->agent) && !reservation_holds(s, step))
 		return false;
-	effect = fence_agent_effect(s, step->agent, step->args);
+	effect = fence_agent_effect(s, FENCE_IN_CONF, step->agent, step->args);
 	progress->power |= effect == FENCE_EFFECT_POWER;
 	progress->storage |= effect == FENCE_EFFECT_STORAGE;
 	progress->unknown |= effect == FENCE_EFFECT_UNKNOWN;
@@ -180,7 +180,7 @@ static bool step_turns_on(struct fence_session *s, const struct step *step,
 	/* After a failure the node is still running, and gets its redundant supply back. */
 	if (fenced && step_leaves_off(s, step))
 		return false;
-	effect = fence_agent_effect(s, step->agent, step->args);
+	effect = fence_agent_effect(s, FENCE_IN_CONF, step->agent, step->args);
 
 	/* Storage access is returned only as configured, and only to a node that has lost power. */
 	if (effect == FENCE_EFFECT_STORAGE)
@@ -192,7 +192,8 @@ static bool step_turns_on(struct fence_session *s, const struct step *step,
 	if (effect == FENCE_EFFECT_UNKNOWN)
 		step_log(s, step,
 			 "left off, because its metadata does not describe a power device");
-	return effect == FENCE_EFFECT_POWER && fence_agent_metadata(s, step->agent)->has_on;
+	return effect == FENCE_EFFECT_POWER &&
+	       fence_agent_metadata(s, FENCE_IN_CONF, step->agent)->has_on;
 }
 
 /* Run the second pass. A failure here does not undo the fencing. */
@@ -269,6 +270,27 @@ enum fence_outcome fence_methods(struct fence_session *s)
 			return outcome;
 	}
 	return FENCE_FAILED;
+}
+
+bool fence_methods_cut_power(struct fence_session *s)
+{
+	const struct qd_config *config = s->task.config;
+	const struct qd_config_node *node = qd_config_node_of(config, s->task.node_id);
+
+	for (uint32_t m = 0; node && m < node->method_count; m++) {
+		bool power = false;
+
+		for (uint32_t d = 0; d < node->method[m].device_count && !power; d++) {
+			const struct qd_fence_device *device = &node->method[m].device[d];
+
+			power = fence_agent_effect(
+					s, FENCE_IN_CONF, qd_config_text(config, device->agent),
+					qd_config_text(config, device->args)) == FENCE_EFFECT_POWER;
+		}
+		if (!power)
+			return false;
+	}
+	return true;
 }
 
 /* ---- Unfencing ---- */

@@ -240,9 +240,9 @@ static bool can_be_asked(struct examination *x, struct device *device)
 	const char *agent = agent_of(device);
 
 	if (device->hint && (strncmp(agent, "fence_", strlen("fence_")) != 0 ||
-			     fence_agent_metadata(x->s, agent)->has_status))
+			     fence_agent_metadata(x->s, FENCE_IN_CIB, agent)->has_status))
 		return true;
-	if (device->hint && fence_agent_missing(x->s, agent))
+	if (device->hint && fence_agent_missing(x->s, FENCE_IN_CIB, agent))
 		device_set(device, FAILS, "FAILS: the agent is not installed");
 	else
 		device_set(device, UNTESTED, "NOT TESTED: its agent lists no status action");

@@ -8,7 +8,7 @@
 bool fence_agent_powers_off(struct fence_session *s, const char *agent)
 {
 	return !agent_has_trait(agent, AGENT_INDIRECT) &&
-	       fence_agent_effect(s, agent, "") == FENCE_EFFECT_POWER;
+	       fence_agent_effect(s, FENCE_IN_CIB, agent, "") == FENCE_EFFECT_POWER;
 }
 
 bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
@@ -27,7 +27,7 @@ static bool has_only_power_fencing(struct fence_session *s, const struct cib *ci
 	if (cib->fencing_disabled || cib_fencing_may_leave_running(cib))
 		return false;
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		const enum fence_effect effect = fence_agent_effect(s, d->agent, "");
+		const enum fence_effect effect = fence_agent_effect(s, FENCE_IN_CIB, d->agent, "");
 
 		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
 			return false;

@@ -89,7 +89,7 @@ static bool turns_something_off(struct fence_session *s, const char *agent, cons
 {
 	return agent_args_action(args) != AGENT_ACTION_ON &&
 	       !agent_has_trait(agent, AGENT_NEEDS_CRASH) &&
-	       fence_agent_effect(s, agent, args) != FENCE_EFFECT_NONE;
+	       fence_agent_effect(s, FENCE_IN_CONF, agent, args) != FENCE_EFFECT_NONE;
 }
 
 /* A method passes if it has devices that turn something off, and all of those pass. */

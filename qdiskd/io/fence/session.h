@@ -26,8 +26,11 @@
 #include "io/system/runner_job.h"
 #include "task.h"
 
-/** The script through which every fence agent is run. */
-#define QDISK_AGENT "qdisk-run-agent"
+/** Where a fence device is configured. That decides how its agent is asked for its metadata. */
+enum fence_source {
+	FENCE_IN_CONF, /* cluster.conf: only an agent that is known to obey the action is asked */
+	FENCE_IN_CIB, /* Pacemaker asks every agent itself, and the request is the same as its own */
+};
 
 /** The last heartbeat that the daemon has read from a running node. */
 struct fence_heartbeat {
@@ -51,6 +54,7 @@ struct fence_session {
 	/* Private to this directory. */
 	struct runner runner;
 	char metadata_agent[QD_NODE_NAME_LEN]; /* the agent that `metadata` describes; "" if none */
+	enum fence_source metadata_source;
 	struct clusterconf_agent metadata;
 	int metadata_status; /* the exit status of the agent when it was asked for `metadata` */
 	bool cib_tried, cib_valid;
@@ -113,25 +117,27 @@ enum fence_status {
 	FENCE_STATUS_ON,
 	FENCE_STATUS_OFF,
 	FENCE_STATUS_REACHABLE,	  /* the agent has no status action, and its monitor succeeded */
-	FENCE_STATUS_UNSUPPORTED, /* the agent has neither action, and was not run */
+	FENCE_STATUS_UNSUPPORTED, /* the agent is not known to have either, and was not run */
 	FENCE_STATUS_FAILED,
 };
 
-/** Return an agent's metadata, which is all zero if the agent provides none. It belongs to the
- * session, and is valid until a function of this file is called for another agent. */
-const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s, const char *agent);
+/** Return an agent's metadata, which is all zero if the agent provides none or may not be asked.
+ * It belongs to the session, and is valid until a function of this file is called for another agent. */
+const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s,
+						     enum fence_source source, const char *agent);
 
 /** Return true if the agent is not installed. */
-bool fence_agent_missing(struct fence_session *s, const char *agent);
+bool fence_agent_missing(struct fence_session *s, enum fence_source source, const char *agent);
 
 /** Determine an agent's effect from its metadata and from its key=value lines in `args`. */
-enum fence_effect fence_agent_effect(struct fence_session *s, const char *agent, const char *args);
+enum fence_effect fence_agent_effect(struct fence_session *s, enum fence_source source,
+				     const char *agent, const char *args);
 
 /** Return true if the agent fences with SCSI reservation keys, as fence_scsi and fence_mpath do. */
-bool fence_agent_uses_keys(struct fence_session *s, const char *agent);
+bool fence_agent_uses_keys(struct fence_session *s, enum fence_source source, const char *agent);
 
 /**
- * Compute how long an agent may run, from its own timeouts and delay.
+ * Compute how long an agent of cluster.conf may run, from its own timeouts and delay.
  *
  * @param args  its key=value lines, which override the defaults in its metadata
  * @return milliseconds, at least task.base_timeout_ms and at most QD_MS_MAX
@@ -139,8 +145,8 @@ bool fence_agent_uses_keys(struct fence_session *s, const char *agent);
 uint64_t fence_agent_timeout_ms(struct fence_session *s, const char *agent, const char *args);
 
 /**
- * Run an agent until it ends or times out. The limit is fence_agent_timeout_ms(), or the longest of
- * Pacemaker's fencing timeouts if that is longer.
+ * Run an agent of cluster.conf until it ends or times out. The limit is fence_agent_timeout_ms(), or
+ * the longest of Pacemaker's fencing timeouts if that is longer.
  *
  * @param action        replaces the action in `args`; NULL keeps it
  * @param[out] command  how the agent ended
@@ -167,6 +173,9 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
  *         the node has no method
  */
 enum fence_outcome fence_methods(struct fence_session *s);
+
+/** Return true unless the task's node has a method in which no device is known to cut the power. */
+bool fence_methods_cut_power(struct fence_session *s);
 
 /**
  * Run all <unfence> devices of the task's node. If the node is this node and all succeed, create
@@ -342,7 +351,8 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 
 /* ---- power.c ---- */
 
-/** Return true if the agent turns a node off without the help of that node or of shared storage. */
+/** Return true if the agent of a device in the CIB turns a node off without the help of that node or
+ * of shared storage. */
 bool fence_agent_powers_off(struct fence_session *s, const char *agent);
 
 /** Return true if Pacemaker uses a device for this node that turns it off. */

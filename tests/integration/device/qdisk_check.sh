@@ -20,7 +20,7 @@ metadata() {
 agent_make() {
 	local name=$1
 	shift
-	printf '#!/bin/sh\n%s\n' "$*" > "$tmp/sbin/fence_$name"
+	printf '#!/bin/sh\n# qdisk: standard fence agent\n%s\n' "$*" > "$tmp/sbin/fence_$name"
 	chmod 755 "$tmp/sbin/fence_$name"
 }
 agents_make() {
@@ -446,6 +446,42 @@ no_method() {
 	tool 1 test-fence -c "$tmp/conf" && grep -q '^n1: NO FENCE METHOD' "$tmp/out"
 }
 
+# ---- Custom scripts ----
+
+# script_make: install fence_home, which fences whenever it runs, and is not declared. It appends its
+# arguments and its input to the file "shots".
+script_make() {
+	agent_make home "echo \"[\$*] \$(cat)\" >> '$tmp/shots'"
+	sed -i '/^# qdisk/d' "$tmp/sbin/fence_home"
+	rm -f "$tmp/shots"
+}
+old_option() {
+	metadata option:0 > "$tmp/old.xml"
+	agent_make old "cat '$tmp/old.xml'"
+	agent_finds 0 agent-metadata "fence_old is not known to obey the action" fence_old
+}
+script_in_cib() {
+	script_make
+	conf "$dev" && cib_with fence_home && checked 0 -c "$tmp/conf"
+	local rc=$?
+	rm "$tmp/cib"
+	[ $rc = 0 ] && [ "$(sort -u "$tmp/shots")" = "[] action=metadata" ]
+}
+# The real fence_ipmilan runs a stand-in for ipmitool, which records its arguments.
+wrapper_of_the_manual() {
+	sed -n '/^#!\/bin\/sh/,/^\.Ed/ { /^\./d; p; }' ../../../man/qdisk-from-cman.7 |
+		sed "s|/etc/cluster|$tmp|" > "$tmp/sbin/fence_wrapper"
+	rm -f "$tmp/sbin/fence_ipmilan"	# the stand-in of another test
+	echo hidden > "$tmp/bmc-password"
+	printf '#!/bin/sh\necho "$*" >> %s/ipmi\necho Chassis Power is on\n' "$tmp" > "$tmp/sbin/ipmi"
+	chmod 755 "$tmp/sbin/fence_wrapper" "$tmp/sbin/ipmi"
+	agent=fence_wrapper conf "$dev"
+	sed -i 's|passwd="s3cret"|ipmitool_path="/usr/sbin/ipmi"|; s/outage_mode="0"//' "$tmp/conf"
+	finds 0 && tool 0 test-fence -c "$tmp/conf" n2 && grep -qx 'n2 can be fenced' "$tmp/out" || return 1
+	cat "$tmp/ipmi"
+	[ "$(grep -c -- '-H 192.0.2.11 .*-P hidden .*power status$' "$tmp/ipmi")" = 1 ] && [ "$(wc -l < "$tmp/ipmi")" = 1 ]
+}
+
 # cib_with AGENT NAME=VALUE...: write a CIB whose only fence device has this agent and these parameters.
 cib_with() {
 	local pair
@@ -525,7 +561,7 @@ three_nodes_freeze_only_for_dlm() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 54
+plan 58
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -576,6 +612,9 @@ check fence_agent_gets_environment_from_a_private_file environment
 check fence_test_reports_missing_agent agent_away
 check fence_test_reports_node_without_fence_method no_method
 check fence_test_rejects_invalid_usage fence_usage
+check agent_with_option_instead_of_action_is_reported old_option
+check script_in_the_cib_is_asked_as_pacemaker_asks_it script_in_cib
+check wrapper_of_the_manual_passes_the_action_on wrapper_of_the_manual
 check fence_delays_are_reported_unless_they_are_zero delays
 check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
 check no_quorum_policy_is_rated_by_the_kind_of_fencing policies

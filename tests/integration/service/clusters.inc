@@ -44,11 +44,13 @@ programs_install() {
 	node_exec "$1" install -m 755 "$RIG_BUILD"/{qdiskd,mkqdisk,fence_qdisk,qdisk-*} /usr/sbin
 }
 
-# program_wrap NODE PROGRAM LINE: run this line of shell before every call of the program.
+# program_wrap NODE PROGRAM LINE: run this line of shell before every call of the program. The
+# wrapper is declared, so that a fence agent in cluster.conf is still queried.
 program_wrap() {
 	# shellcheck disable=SC2016	# expanded inside the node
 	node_exec "$1" sh -ec 'path=$(command -v "$0"); mv "$path" "$path.real"
-		printf "#!/bin/sh\n%s\nexec %s \"\$@\"\n" "$1" "$path.real" > "$path"; chmod +x "$path"' "$2" "$3"
+		printf "#!/bin/sh\n# qdisk: standard fence agent\n%s\nexec %s \"\$@\"\n" "$1" "$path.real" > "$path"
+		chmod +x "$path"' "$2" "$3"
 }
 
 # nodes_boot COUNT [key=value...]: boot nodes that have our programs installed, with a blank LUN and

@@ -470,7 +470,11 @@ agents_slow_down() {
 	node_exec 1 crm_attribute --name load-threshold --update 10000%
 	# Pacemaker restarts a device from which add-disk has removed a delay.
 	node_exec 1 crm_resource --wait
-	for n in $(all_nodes); do program_wrap "$n" fence_ipmilan '[ $# != 0 ] || sleep 8'; done
+	for n in $(all_nodes); do
+		# shellcheck disable=SC2016	# expanded inside the node
+		program_wrap "$n" fence_ipmilan '[ $# != 0 ] || { input=$(cat)
+			case $input in *action=metadata*) ;; *) sleep 8 ;; esac; echo "$input" | "$0.real"; exit; }'
+	done
 }
 prepare_port_with_slow_agent() { agents_slow_down; }
 fault_port_with_slow_agent() { fault_port "$1"; }

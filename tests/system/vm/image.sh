@@ -65,7 +65,7 @@ programs_copy() {
 	for p in qdiskd qdisk-tool mkqdisk; do program_copy "$root" "$build/$p" "/usr/sbin/$p"; done
 	program_copy "$root" "$build/tests/vm/witness" /usr/sbin/witness
 	for p in qdisk-readconf qdisk-check-agents; do program_copy "$root" "$build/$p" "/usr/libexec/qdisk/$p"; done
-	install -D -t "$root/usr/libexec/qdisk" "$build"/qdisk-{log-writer,run-hooks}
+	install -D -t "$root/usr/libexec/qdisk" "$build"/qdisk-{log-writer,run-hooks,run-agent}
 	busybox_copy "$root"
 }
 

@@ -8,8 +8,9 @@
  */
 static const char agent_script[] =
 	"#!/bin/sh\n"
-	"[ \"$1\" != -o ] || { . \"$0.metadata\"; exit; }\n"
+	"# qdisk: standard fence agent\n"
 	"args=$(cat | tr '\\n' ' ')\n"
+	"[ \"$args\" != 'action=metadata ' ] || { . \"$0.metadata\"; exit; }\n"
 	"echo \"$args$QDISK_VICTIM/$QDISK_VICTIM_ID\" >>\"${0%/*}/calls\"\n"
 	"case $args in\n"
 	"*do=deny*) echo 'login with Wh1sper refused'; exit 1;;\n"

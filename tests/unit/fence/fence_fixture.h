@@ -18,7 +18,7 @@
 /* How long a test waits for something that must happen. */
 #define WAIT_LIMIT_MS 60000u
 
-/* A script's reply to "-o metadata", with these actions. */
+/* A script's reply to the action "metadata", with these actions. */
 #define METADATA(actions)                                                 \
 	"echo '<resource-agent name=\"x\"><parameters/><actions>" actions \
 	"</actions></resource-agent>'"

@@ -22,10 +22,10 @@ static const char stonith_script[] =
 	"*--reboot*) while [ -e slow ]; do sleep 0.05; done;;\n"
 	"esac\n";
 
-static const char agent_script[] =
-	"#!/bin/sh\n"
-	"[ \"$1\" != -o ] || { " METADATA(POWER_ACTIONS) "; exit; }\n"
-							 "echo fence_test >>\"${0%/*}/calls\"\n";
+static const char agent_script[] = "#!/bin/sh\n"
+				   "[ \"$(cat)\" != action=metadata ] || { " METADATA(
+					   POWER_ACTIONS) "; exit; }\n"
+							  "echo fence_test >>\"${0%/*}/calls\"\n";
 
 #define EVENT(action)                   \
 	"<fence_event action=\"" action \
@@ -174,6 +174,10 @@ CASE(pacemaker_success_is_fabric_fencing_if_a_storage_device_exists, setup,
 CASE(success_of_an_unknown_device_is_not_power_fencing, setup,
      cib_write("", DEVICE("f", "fence_test", "") DEVICE("g", "fence_nobody", "")), begin(),
      ends(QD_FENCE_FABRIC))
+CASE(success_of_a_script_without_a_declaration_is_power_fencing, setup,
+     file("metadata", 0755, "#!/bin/sh\n" METADATA(POWER_ACTIONS)),
+     file("fence_test", 0755, "#!/bin/sh\nexec \"${0%/*}/metadata\"\n"), begin(),
+     ends(QD_FENCE_SUCCESS))
 CASE(success_of_a_linux_ha_power_plugin_is_power_fencing, setup,
      cib_write("", DEVICE("f", "external/ipmi", "")), begin(), ends(QD_FENCE_SUCCESS))
 CASE(success_of_another_linux_ha_plugin_is_not_power_fencing, setup,

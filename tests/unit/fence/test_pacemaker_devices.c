@@ -113,6 +113,14 @@ static void one_bmc(void)
 	cluster(POWER("bmc"), "bmc", "");
 }
 
+TEST(script_without_a_declaration_is_queried, one_bmc)
+{
+	file("metadata", 0755, "#!/bin/sh\n" METADATA(POWER_ACTIONS));
+	file("fence_test", 0755, "#!/bin/sh\nexec \"${0%/*}/metadata\"\n");
+	is(test(), FENCE_SUCCEEDED);
+	has(calls(), "query bmc");
+}
+
 /* ---- Levels ---- */
 
 TEST(devices_of_all_levels_are_asked_through_the_fencer, bmc_and_two_pdus)

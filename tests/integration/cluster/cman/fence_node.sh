@@ -13,6 +13,7 @@ cluster_enter "$@"
 agent_make() {
 	node_exec 1 sh -c 'cat > /usr/sbin/fence_told && chmod 755 /usr/sbin/fence_told' << 'AGENT'
 #!/bin/sh
+# qdisk: standard fence agent
 [ "$1" != -o ] || exec fence_rig "$@"
 args=$(cat | tr '\n' ' ')
 echo "$args" >> /run/told

@@ -24,6 +24,7 @@ agents_install() {
 	for n in 1 2; do
 		cat > "$RIG_ST/n$n/usr.up/sbin/fence_keys" <<-END
 			#!/bin/sh
+			# qdisk: standard fence agent
 			cd $RIG_ST
 			[ "\$1" != -o ] || exec cat scsi.xml
 			action=off
@@ -37,7 +38,7 @@ agents_install() {
 			esac
 		END
 		# shellcheck disable=SC2016	# expanded by the agent
-		printf '#!/bin/sh\n[ "$1" != -o ] || exec fence_rig "$@"\nexit 102\n' > "$RIG_ST/n$n/usr.up/sbin/fence_102"
+		printf '#!/bin/sh\n# qdisk: standard fence agent\n[ "$1" != -o ] || exec fence_rig "$@"\nexit 102\n' > "$RIG_ST/n$n/usr.up/sbin/fence_102"
 		chmod 755 "$RIG_ST/n$n/usr.up/sbin/"fence_{keys,102}
 	done
 }
@@ -159,7 +160,7 @@ agent_hangs() {
 	local n
 	for n in 1 2; do
 		# shellcheck disable=SC2016	# expanded by the agent
-		printf '#!/bin/sh\n[ "$1" != -o ] || exec fence_rig "$@"\nwhile [ -e %s/hang ]; do sleep 0.1; done\nexit 1\n' \
+		printf '#!/bin/sh\n# qdisk: standard fence agent\n[ "$1" != -o ] || exec fence_rig "$@"\nwhile [ -e %s/hang ]; do sleep 0.1; done\nexit 1\n' \
 			"$RIG_ST" | node_exec "$n" sh -c 'cat > /usr/sbin/fence_102'
 	done
 	: > "$RIG_ST/hang"

@@ -33,6 +33,7 @@ conf_agents() {
 			cipher=\"3\" power_wait=\"0\"/><fencedevice name=\"storage\" agent=\"fence_storage\"/>|" "$RIG_ST/n$n/cluster.conf"
 		cat > "$RIG_ST/n$n/usr.up/sbin/fence_liar" <<-END
 			#!/bin/sh
+			# qdisk: standard fence agent
 			[ "\$1" != -o ] || exec fence_rig "\$@"
 			args=\$(cat)
 			case \$args in *action=status*) ;; *)
@@ -44,12 +45,14 @@ conf_agents() {
 		END
 		cat > "$RIG_ST/n$n/usr.up/sbin/fence_locked" <<-END
 			#!/bin/sh
+			# qdisk: standard fence agent
 			[ "\$1" != -o ] || exec fence_rig "\$@"
 			[ -e $RIG_ST/unlocked ] || { echo login refused; exit 1; }
 			exec fence_rig
 		END
 		cat > "$RIG_ST/n$n/usr.up/sbin/fence_storage" <<-END
 			#!/bin/sh
+			# qdisk: standard fence agent
 			[ "\$1" != -o ] || exec fence_scsi -o metadata
 			while IFS='=' read -r key value; do eval "\$key=\\\$value"; done
 			case \$action in

@@ -21,6 +21,7 @@ device_configure() {
 	local agent=$RIG_ST/n$1/usr.up/sbin/fence_timed
 	cat > "$agent" <<-END
 		#!/bin/sh
+		# qdisk: standard fence agent
 		[ "\$1" != -o ] || exec $2 "\$@"
 		start=\$($RIG_BIN/mono)
 		$2
