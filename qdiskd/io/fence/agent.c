@@ -164,6 +164,19 @@ static char *args_replace(const char *args, const char *keys, const char *key, c
 	return text;
 }
 
+/* Return the keys of the lines in `args` that must not accompany this action. */
+static const char *keys_to_drop(const char *args, const char *action)
+{
+	/* A delay only staggers fencing, so it is dropped for every other action. */
+	if (strcmp(action, "off") == 0)
+		return "action option";
+
+	/* Without its option="on", a script that reads only that key would fence the node. */
+	if (strcmp(action, "on") == 0 && agent_args_action(args) == AGENT_ACTION_ON)
+		return "action delay";
+	return "action option delay";
+}
+
 /* Return true if the agent would connect to corosync although it must not; see ipc_owner.h. The agent
  * is then not run, and `command` describes its failure. */
 static bool lacks_corosync(const char *agent, const char *args, struct runner_job *command)
@@ -186,10 +199,8 @@ static bool lacks_corosync(const char *agent, const char *args, struct runner_jo
 int fence_agent_run(struct fence_session *s, const char *agent, const char *args,
 		    const char *action, struct runner_job *command)
 {
-	/* A delay only staggers fencing, so it is dropped for every other action. */
-	const char *keys =
-		action && strcmp(action, "off") == 0 ? "action option" : "action option delay";
-	char *replaced = action ? args_replace(args, keys, "action", action) : NULL;
+	char *replaced =
+		action ? args_replace(args, keys_to_drop(args, action), "action", action) : NULL;
 	const struct cib *cib;
 	uint64_t limit_ms;
 

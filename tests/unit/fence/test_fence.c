@@ -163,6 +163,9 @@ CASE(unfence_succeeds_if_all_devices_do, agents_setup, is(unfence_2("a=1,b=1"), 
 CASE(unfencing_is_left_to_pacemakers_device_with_the_same_agent, agents_setup,
      cib_write("", DEVICE("f", "fence_test", "")), is(unfence_2("a=1"), FENCE_UNDEFINED),
      assert_string_equal(calls(), ""))
+CASE(unfencing_keeps_the_option_on_for_a_script_that_reads_no_action, agents_setup,
+     is(unfence_2("option=on,option=off"), FENCE_SUCCEEDED),
+     assert_string_equal(calls(), ON("option=on") "nodename=n2 action=on n2/2\n"))
 CASE(unfence_without_devices_is_undefined, agents_setup, is(unfence_2("-"), FENCE_UNDEFINED))
 CASE(unfence_fails_whatever_the_agents_exit_status, agents_setup,
      is(unfence_2("do=exit100"), FENCE_FAILED))
