@@ -44,8 +44,8 @@ enum {
 
 /** The reason codes of three other events, whose normal case has the code 0. Stored on the disk. */
 enum {
-	QD_DEAD_PATH_TIMEOUT = 1, /* "node-dead": the node was alive, but wrote no heartbeats */
-	QD_FENCED_FABRIC = 1,	  /* "node-fenced": the node was only cut off from shared storage */
+	QD_DEAD_PATH_TIMEOUT = 1,   /* "node-dead": the node was alive, but wrote no heartbeats */
+	QD_FENCED_FABRIC = 1,	    /* "node-fenced": the node is not known to be powered off */
 	QD_HEURISTIC_TIMED_OUT = 1, /* "heuristic-down": the last run exceeded its timeout */
 	QD_COROSYNC_STALLED = 1, /* "corosync-lost": corosync is connected, but does not respond */
 };

@@ -155,11 +155,11 @@ LOGMSG(COROSYNC_STALLED, ERR, NULL,
 LOGMSG(FENCE_WANTED, NOTICE, NULL, "received a request to fence node %N")
 LOGMSG(FENCE_START, WARNING, "fencing-decided", "fencing node %N (attempt %A), because %F")
 LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
-/* The node is cut off from shared storage but may still be running, so a takeover still waits for
- * its voting mark. */
+/* The agent fences only storage, or its effect is unknown. The node may still be running, so a
+ * takeover still waits for its voting mark. */
 LOGMSG(FENCE_FABRIC, WARNING, "node-fenced",
-       "fence node %N success: it is cut off from shared storage but may still be running, so a "
-       "takeover still waits for its vote to expire")
+       "fence node %N success: it is not known to be powered off, so a takeover still "
+       "waits for its vote to expire")
 LOGMSG(FENCE_FAILED, ERR, "fencing-failed",
        "fence node %N failed, retrying in %A ms. If you have verified that the node is powered "
        "off, run 'qdisk-tool fence-ack %N'")

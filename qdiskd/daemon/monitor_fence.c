@@ -74,7 +74,8 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	const uint32_t id = r->node;
 
 	r->node = 0;
-	r->took_ms[id - 1] = r->agent_ran ? (uint32_t)(now_ms - r->started_ms) : 0;
+	r->took_ms[id - 1] =
+		r->agent_ran && outcome != FENCE_UNDEFINED ? (uint32_t)(now_ms - r->started_ms) : 0;
 	fence_monitor_record(d, id, outcome, r->first_problem);
 }
 

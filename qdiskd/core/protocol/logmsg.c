@@ -130,7 +130,7 @@ const char *qd_fence_status_text(enum qd_fence_status status)
 		[QD_FENCE_STATUS_ALLOWED] = "the node can be fenced",
 		[QD_FENCE_STATUS_DONE] = "the node has been fenced",
 		[QD_FENCE_STATUS_FABRIC_FENCED] =
-			"the node is cut off from shared storage but may still be running",
+			"the node has been fenced, but may still be running",
 		[QD_FENCE_STATUS_IN_PROGRESS] = "the node is being fenced",
 		[QD_FENCE_STATUS_MASTER_FENCES] =
 			"the master has evicted the node and is responsible for fencing it",

@@ -16,8 +16,9 @@
 #define METADATA_MAX	    262144u /* bytes; the largest in fence-agents is about 30,000 */
 #define METADATA_TIMEOUT_MS 20000u
 
-/* Exit statuses of the fence agent API, and the shell's for a program that it cannot find. */
-enum { AGENT_SUCCESS = 0, AGENT_STATUS_OFF = 2, AGENT_NOT_FOUND = 127 };
+/* Exit statuses of the fence agent API, of QDISK_AGENT for an agent that it has not run, and of the
+ * shell for a program that it cannot find. */
+enum { AGENT_SUCCESS = 0, AGENT_STATUS_OFF = 2, AGENT_UNKNOWN = 120, AGENT_NOT_FOUND = 127 };
 
 /* Start the agent through the QDISK_AGENT script. `what` has the agent as its first argument. */
 static void agent_start(struct fence_session *s, struct runner_job *command,
@@ -271,9 +272,10 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
 		return FENCE_STATUS_FAILED;
 	}
 
-	if (s->metadata_status < 0 && !metadata->has_status && !metadata->has_monitor) {
+	if (s->metadata_status != AGENT_SUCCESS && s->metadata_status != AGENT_UNKNOWN &&
+	    !metadata->has_status && !metadata->has_monitor) {
 		(void)snprintf(ret_error, RUNNER_TAIL + 1,
-			       "the agent hung or crashed when it was asked for its metadata");
+			       "the agent hung or failed when it was asked for its metadata");
 		return FENCE_STATUS_FAILED;
 	}
 

@@ -162,9 +162,10 @@ static enum fence_outcome device_test(struct fence_session *s, struct tested *t)
 	case FENCE_STATUS_REACHABLE:
 		return report(s, t, FENCE_SUCCEEDED, "answers", "");
 	case FENCE_STATUS_UNSUPPORTED:
-		return report(s, t, FENCE_FAILED,
-			      "NOT TESTED: the agent's metadata lists no status or monitor action",
-			      "");
+		if (fence_agent_untrusted(s, t->node, t->agent))
+			return report_off(s, t, NULL);
+		return report(s, t, FENCE_SUCCEEDED,
+			      "NOT TESTED: its agent is not known to have a status action", "");
 	case FENCE_STATUS_FAILED:
 		break;
 	}
@@ -244,10 +245,11 @@ enum fence_outcome fence_test(struct fence_session *s)
 	struct tested all[QD_METHODS_MAX * QD_DEVICES_MAX];
 	enum fence_outcome outcome = FENCE_UNDEFINED;
 	uint32_t count = 0;
-	bool one_works = false;
+	bool one_works = false, one_has_answered = false;
 
 	for (uint32_t m = 0; node && m < node->method_count; m++) {
 		enum fence_outcome method = FENCE_UNDEFINED;
+		bool assumed = false;
 
 		for (uint32_t d = 0; d < node->method[m].device_count; d++) {
 			const struct qd_fence_device *device = &node->method[m].device[d];
@@ -257,11 +259,14 @@ enum fence_outcome fence_test(struct fence_session *s)
 						 .name = qd_config_text(config, device->name),
 						 .agent = qd_config_text(config, device->agent),
 						 .args = qd_config_text(config, device->args) };
-			method = fence_outcome_worse(method, device_test(s, &all[count++]));
+			method = fence_outcome_worse(method, device_test(s, &all[count]));
+			assumed |= all[count++].status == FENCE_STATUS_UNSUPPORTED;
 		}
 		method = fence_outcome_worse(method, method_check(s, m, &node->method[m]));
-		one_works |=
-			method == FENCE_SUCCEEDED && !method_needs_a_crash(s, &node->method[m]);
+		if (method == FENCE_SUCCEEDED && !method_needs_a_crash(s, &node->method[m])) {
+			one_works = true;
+			one_has_answered |= !assumed;
+		}
 		outcome = fence_outcome_worse(outcome, method);
 	}
 	if (s->periodic)
@@ -271,6 +276,8 @@ enum fence_outcome fence_test(struct fence_session *s)
 		fence_log(s, FENCE_MSG_PROBLEM, ONLY_KDUMP);
 		return FENCE_FAILED;
 	}
+	if (outcome == FENCE_SUCCEEDED && !one_has_answered)
+		return FENCE_UNDEFINED;
 	return outcome == FENCE_FAILED && one_works ? FENCE_DEGRADED : outcome;
 }
 

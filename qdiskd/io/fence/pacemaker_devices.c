@@ -500,9 +500,7 @@ static enum fence_outcome probe_run(struct examination *x, bool may_log_in)
 	if (node_health(x) == WORKS)
 		return fence_probe_result(x->s, QD_EXT_CAN_FENCE, FENCE_PROBE_ANSWER);
 	if (node_health(x) == UNTESTED)
-		return fence_probe_result(
-			x->s, QD_EXT_CAN_FENCE,
-			"the other node's fence device cannot be probed, and is assumed to work");
+		return fence_probe_result(x->s, QD_EXT_CAN_FENCE, FENCE_PROBE_ASSUMED);
 
 	/* A login may take longer than a probe is allowed, so the result of the ping stays. */
 	if (node_health(x) == SILENT || !complete)

@@ -81,6 +81,7 @@ static bool device_answers_agent(struct fence_session *s, const struct qd_config
 		clock_pause((int)(retry_ms - now_ms));
 		status = fence_agent_status(s, agent, args, error);
 	}
+	s->probe_assumes |= status == FENCE_STATUS_UNSUPPORTED;
 	return status != FENCE_STATUS_FAILED && status != FENCE_STATUS_OFF;
 }
 
@@ -132,7 +133,9 @@ enum fence_outcome fence_probe_device(struct fence_session *s)
 	if (node_passes(s, config, node, device_answers_ping))
 		(void)fence_probe_result(s, QD_EXT_CAN_FENCE, FENCE_PROBE_PING);
 	if (node_passes(s, config, node, device_answers_agent))
-		return fence_probe_result(s, QD_EXT_CAN_FENCE, FENCE_PROBE_ANSWER);
+		return fence_probe_result(s, QD_EXT_CAN_FENCE,
+					  s->probe_assumes ? FENCE_PROBE_ASSUMED
+							   : FENCE_PROBE_ANSWER);
 	(void)fence_probe_result(s, 0, FENCE_PROBE_NO_ANSWER);
 
 	/* The result of Pacemaker's devices, if any, replaces that one. */

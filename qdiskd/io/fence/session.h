@@ -57,6 +57,7 @@ struct fence_session {
 	enum fence_source metadata_source;
 	struct clusterconf_agent metadata;
 	int metadata_status; /* the exit status of the agent when it was asked for `metadata` */
+	bool probe_assumes;  /* a device has passed the probe only because it cannot be asked */
 	bool cib_tried, cib_valid;
 	struct cib cib;
 };
@@ -195,10 +196,11 @@ bool fence_unfence_needed(struct fence_session *s);
 
 /**
  * Ask every device in the methods of the task's node for its status, and send one FENCE_MSG_STEP
- * for each. A device that reports a running node as off becomes untrusted until it passes.
+ * for each. A device that reports a running node as off becomes untrusted until it passes. A device
+ * that cannot be asked is assumed to work.
  *
  * @return FENCE_SUCCEEDED; FENCE_REPORTED_OFF; FENCE_DEGRADED if a device fails but one method works;
- *         FENCE_FAILED; or FENCE_UNDEFINED if the node has no method
+ *         FENCE_FAILED; or FENCE_UNDEFINED if the node has no method that can be tested
  */
 enum fence_outcome fence_test(struct fence_session *s);
 

@@ -101,6 +101,11 @@ static enum fence_outcome task_test_both(struct fence_session *s)
 	if (methods == FENCE_FAILED && (devices == FENCE_SUCCEEDED || devices == FENCE_DEGRADED) &&
 	    fence_pacemaker_has_own_devices(s))
 		return FENCE_DEGRADED;
+
+	/* An answer of fence_qdisk says nothing about the methods for which it stands. */
+	if (methods == FENCE_UNDEFINED && devices == FENCE_SUCCEEDED &&
+	    !fence_pacemaker_has_own_devices(s))
+		return FENCE_UNDEFINED;
 	return fence_outcome_worse(methods, devices);
 }
 
@@ -202,7 +207,8 @@ struct subject {
 	unsigned tested, passed;
 };
 
-static void verdict_print(const struct subject *t, const char *name, enum fence_outcome outcome)
+/* `configured` is false if the node has no method, and Pacemaker's devices were not examined. */
+static void verdict_print(const char *name, enum fence_outcome outcome, bool configured)
 {
 	if (outcome == FENCE_SUCCEEDED)
 		(void)printf("%s can be fenced\n", name);
@@ -210,7 +216,7 @@ static void verdict_print(const struct subject *t, const char *name, enum fence_
 		(void)printf("%s can be fenced, but has lost redundancy\n", name);
 	else if (outcome == FENCE_FAILED)
 		(void)printf("%s CANNOT BE FENCED from this node\n", name);
-	else if (outcome == FENCE_UNDEFINED && !t->pacemaker)
+	else if (outcome == FENCE_UNDEFINED && !configured)
 		(void)printf(
 			"%s: NO FENCE METHOD is configured for qdiskd; the node can be fenced only if Pacemaker has a device for it\n",
 			name);
@@ -241,6 +247,7 @@ static void node_test(struct subject *t, uint32_t id, const char *name)
 	char problem[STATUS_REASON_LEN] = "", id_text[16];
 	enum fence_outcome outcome = FENCE_FAILED;
 	struct fence_session *s;
+	bool lacks_device;
 
 	if (t->pacemaker && !tests_pacemaker(t, id) && !methods)
 		return;
@@ -249,12 +256,16 @@ static void node_test(struct subject *t, uint32_t id, const char *name)
 		outcome = methods ? task_test_both(s) : fence_pacemaker_test(s);
 	else if (s)
 		outcome = fence_test(s);
-	verdict_print(t, s && !node ? fence_session_cib_name(s) : name,
-		      s && outcome == FENCE_UNDEFINED && lacks_pacemaker_device(t, s) ? FENCE_FAILED
-										      : outcome);
+	lacks_device = s && !methods && outcome == FENCE_UNDEFINED && lacks_pacemaker_device(t, s);
+	verdict_print(s && !node ? fence_session_cib_name(s) : name,
+		      lacks_device ? FENCE_FAILED : outcome, methods || t->pacemaker);
 	fence_session_free(s);
 	(void)snprintf(id_text, sizeof(id_text), "%u", id);
-	fence_client_tested(STATUS_SOCKET, id_text, outcome, problem);
+
+	/* Methods that cannot be tested are assumed to work, which ends an earlier problem. */
+	fence_client_tested(STATUS_SOCKET, id_text,
+			    methods && outcome == FENCE_UNDEFINED ? FENCE_SUCCEEDED : outcome,
+			    problem);
 	t->tested++;
 	t->passed += outcome == FENCE_SUCCEEDED;
 }

@@ -476,8 +476,9 @@ static void describe_removal(const struct incident *i, uint32_t id, char *text)
 	if (fenced)
 		ADD(text, " %s%s was %s no later than %s.", NAME(i, id),
 		    qd_has(incident_lost_earlier(i), id) ? ", which was lost earlier," : "",
-		    fenced->data.detail.reason == QD_FENCED_FABRIC ? "cut off from shared storage"
-								   : "fenced",
+		    fenced->data.detail.reason == QD_FENCED_FABRIC
+			    ? "fenced, though perhaps not powered off,"
+			    : "fenced",
 		    TIME(i, fenced->at_ms));
 }
 

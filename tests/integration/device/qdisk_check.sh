@@ -403,10 +403,10 @@ login s3cret refused' 1 "agent fence_bmc output: x login *** refused" &&
 	grep -qx "n2: d (fence_bmc) FAILS, error: exit status 1 after [0-9]* ms" "$tmp/out" &&
 	grep -qx "n2 CANNOT BE FENCED from this node" "$tmp/out"; }
 shooter() {
-	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT TESTED: the agent's metadata lists no status or monitor action" &&
+	asked 1 shooter '' 0 "n1: d (fence_shooter) NOT TESTED: its agent is not known to have a status action" &&
 		[ "$(sort -u "$tmp/shots")" = "-o metadata" ]
 }
-metadata_crash() { asked 1 crashing '' 0 "n1: d (fence_crashing) FAILS, error: the agent hung or crashed when it was asked for its metadata"; }
+metadata_crash() { asked 1 crashing '' 0 "n1: d (fence_crashing) FAILS, error: the agent hung or failed when it was asked for its metadata"; }
 # This agent has no status action, like fence_kdump, which only waits for a crash dump.
 monitor() { asked 0 dump '' 0 "n1: d (fence_dump) answers" && grep -qx action=monitor "$tmp/given"; }
 # The real fence_kdump checks whether the running kernel could write a crash dump.
@@ -454,6 +454,12 @@ script_make() {
 	agent_make home "echo \"[\$*] \$(cat)\" >> '$tmp/shots'"
 	sed -i '/^# qdisk/d' "$tmp/sbin/fence_home"
 	rm -f "$tmp/shots"
+}
+script_is_untested() {
+	script_make
+	agent_finds 0 agent-metadata "fence_home is not known to obey the action" fence_home &&
+		tool 1 test-fence -c "$tmp/conf" && grep -q '^n2: d (fence_home) NOT TESTED' "$tmp/out" &&
+		grep -qx 'it is NOT KNOWN whether n2 can be fenced' "$tmp/out" && [ ! -e "$tmp/shots" ]
 }
 old_option() {
 	metadata option:0 > "$tmp/old.xml"
@@ -561,7 +567,7 @@ three_nodes_freeze_only_for_dlm() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 58
+plan 59
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -612,6 +618,7 @@ check fence_agent_gets_environment_from_a_private_file environment
 check fence_test_reports_missing_agent agent_away
 check fence_test_reports_node_without_fence_method no_method
 check fence_test_rejects_invalid_usage fence_usage
+check unknown_script_is_not_run_and_is_reported_as_untested script_is_untested
 check agent_with_option_instead_of_action_is_reported old_option
 check script_in_the_cib_is_asked_as_pacemaker_asks_it script_in_cib
 check wrapper_of_the_manual_passes_the_action_on wrapper_of_the_manual

@@ -81,6 +81,13 @@ TEST(fence_devices_are_tested_a_minute_after_startup_and_then_hourly, setup)
 	assert_int_equal(d.fence_monitor.took_ms[1], 1000);
 }
 
+TEST(device_that_was_not_tested_has_no_measured_time, setup)
+{
+	outcome_of_n2 = FENCE_UNDEFINED;
+	assert_string_equal(pass(120), "n2 n3 ");
+	assert_int_equal(d.fence_monitor.took_ms[1], 0);
+}
+
 /* Many fence devices allow only one login at a time. */
 TEST(fence_device_is_not_tested_by_two_nodes_at_once, setup)
 {

@@ -196,7 +196,7 @@ CASE(test_of_a_working_device_reports_no_problem, agents_setup, plan(&config, 2,
      is(test_2(0), FENCE_SUCCEEDED),
      assert_string_equal(notes, "n2: d (fence_test) answers, the node is on\n"))
 CASE(agent_without_a_status_action_is_not_run_by_the_test, agents_setup, plan(&config, 2, "site=1"),
-     is(test_2(0), FENCE_FAILED), has(notes, "NOT TESTED"), assert_string_equal(calls(), ""))
+     is(test_2(0), FENCE_UNDEFINED), has(notes, "NOT TESTED"), assert_string_equal(calls(), ""))
 CASE(failed_condition_fails_the_method_before_the_node_is_touched, agents_setup,
      is(fence_2("a=1\naction=status\ndo=deny,psu=1"), QD_FENCE_FAILED), lacks(calls(), "psu=1"))
 CASE(device_without_an_agent_fails_its_method, agents_setup,

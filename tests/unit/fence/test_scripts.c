@@ -84,3 +84,69 @@ TEST(every_request_has_its_action_on_stdin, with_methods)
 	assert_string_equal(calls(), "[-o metadata] action=metadata\n"
 				     "[] site=1 nodename=n2 action=status\n");
 }
+
+/* ---- An unknown script ---- */
+
+TEST(unknown_script_is_run_only_to_fence, with_methods)
+{
+	struct fence_session *s = session_for(2);
+
+	s->task.self_id = 2;
+	is(fence_test(s), FENCE_UNDEFINED);
+	is(fence_own_access(s, "fence_site"), FENCE_UNDEFINED);
+	is(fence_probe_device(s), FENCE_SUCCEEDED);
+	has(notes, FENCE_PROBE_ASSUMED);
+	is(fence_probe_race(s), FENCE_SUCCEEDED);
+	lacks(notes, FENCE_PROBE_NO_ANSWER);
+	assert_false(fence_methods_cut_power(s));
+	assert_string_equal(calls(), "");
+
+	is(fence_methods(s), FENCE_SUCCEEDED);
+	assert_string_equal(calls(), "[] site=1 nodename=n2\n");
+}
+
+CASE(unknown_script_is_no_problem, with_methods, is(fence_test(session_for(2)), FENCE_UNDEFINED),
+     assert_string_equal(notes, "n2: d (fence_site) NOT TESTED: its agent is not known to have a "
+				"status action\n"))
+
+TEST(unknown_script_is_assumed_to_work_beside_other_devices, setup)
+{
+	plan(&config, 2, "site=1|psu=1");
+	is(fence_test(session_for(2)), FENCE_SUCCEEDED);
+	plan(&config, 3, "site=1,psu=1");
+	is(fence_test(session_for(3)), FENCE_UNDEFINED);
+	plan(&config, 4, "do=deny|site=1");
+	is(fence_test(session_for(4)), FENCE_DEGRADED);
+	plan(&config, 5, "do=deny,site=1");
+	is(fence_test(session_for(5)), FENCE_FAILED);
+}
+
+TEST(unknown_scripts_in_one_method_are_run_only_to_fence, setup)
+{
+	plan(&config, 2, "site=1,site=2");
+	is(fence_methods(session_for(2)), FENCE_SUCCEEDED);
+	lacks(calls(), "metadata");
+}
+
+TEST(agent_that_cannot_run_is_not_assumed_to_work, with_methods)
+{
+	script(DECLARATION "exit 1\n");
+	is(fence_test(session_for(2)), FENCE_FAILED);
+	assert_int_equal(chmod(in_dir("fence_site"), 0644), 0);
+	is(fence_test(session_for(2)), FENCE_FAILED);
+}
+
+/* The script has lost its declaration after a failed test, so fencing will not use it. */
+CASE(untrusted_script_is_not_assumed_to_work, with_methods, file("n2:fence_site", 0644, ""),
+     is(fence_test(session_for(2)), FENCE_REPORTED_OFF))
+
+/* ---- Pacemaker's devices ---- */
+
+TEST(script_of_pacemaker_needs_no_declaration_but_stays_unknown_in_cluster_conf, with_methods)
+{
+	struct fence_session *s = session_for(2);
+
+	assert_true(fence_agent_powers_off(s, "fence_site"));
+	is(fence_test(s), FENCE_UNDEFINED);
+	assert_string_equal(calls(), "[] action=metadata\n");
+}

@@ -449,7 +449,7 @@ TEST(path_timeout_is_explained_from_the_record_of_the_master, pair)
 	put(252, 1, "node-fenced", 2)->reason = QD_FENCED_FABRIC;
 	assert_causes(1, "disk-access");
 	has(text, "unavailable to n2 from 22:15:00; no end");
-	has(text, "cut off from shared storage");
+	has(text, "fenced, though perhaps not powered off,");
 }
 
 TEST(partition_explains_a_node_that_pacemaker_has_fenced_on_its_own, pair)

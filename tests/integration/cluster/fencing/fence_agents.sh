@@ -163,7 +163,7 @@ false_success_is_detected() {
 # Only qdiskd is stalled. The node is fabric-fenced and keeps running. It must regain access to
 # shared storage only after a reboot, and not merely because qdiskd resumes or restarts.
 fabric_fenced_node_is_unfenced_only_after_reboot() {
-	local n before locked="fence node n3 success: it is cut off from shared storage"
+	local n before locked="fence node n3 success: it is not known to be powered off"
 	for n in 1 2 3; do sed -i 's|<device name="liar" port="n3"/>|<device name="storage"/>|' "$RIG_ST/n$n/cluster.conf"; done
 	node_exec 1 timeout 60 "$RIG_BUILD/qdisk-tool" reload
 	cluster_restore
