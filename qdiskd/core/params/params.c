@@ -494,15 +494,25 @@ static void resolve_master_wins(struct resolver *l)
 	}
 }
 
-/* Return true if, according to this configuration, every node can be power-fenced. A node that has
- * an <unfence> section is assumed to be only fabric-fenced. */
+/* Return true if an <unfence> section or the name of an agent indicates storage fencing. The agents'
+ * files do not count, because they can differ between the nodes. */
+static bool has_storage_fencing(const struct qd_config *c)
+{
+	for (uint32_t i = 0; i < c->node_count; i++) {
+		if (c->node[i].unfence_count)
+			return true;
+	}
+	return c->has_storage_agent;
+}
+
+/* Return true if, according to this configuration, every node can be power-fenced. */
 static bool has_power_fencing(const struct qd_config *c)
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
-		if (!c->node[i].method_count || c->node[i].unfence_count)
+		if (!c->node[i].method_count)
 			return false;
 	}
-	return c->node_count > 0;
+	return c->node_count > 0 && !has_storage_fencing(c);
 }
 
 /* The default lead in a race to fence. It covers the login to a BMC and its cutting the power. */
@@ -614,16 +624,6 @@ static void resolve_resets(const struct qd_config *c, struct qd_params *p)
 	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
 }
 
-/* Return true if a node has an <unfence> section, which indicates storage fencing. */
-static bool has_unfencing(const struct qd_config *c)
-{
-	for (uint32_t i = 0; i < c->node_count; i++) {
-		if (c->node[i].unfence_count)
-			return true;
-	}
-	return false;
-}
-
 static void check_fencing(struct resolver *l)
 {
 	const struct qd_params *p = l->params;
@@ -668,7 +668,7 @@ static void resolve_policy(struct resolver *l)
 		or_default(c->startup_fence_delay_ms, STARTUP_FENCE_DELAY_DEFAULT_MS);
 	resolve_resets(c, p);
 	p->keeps_vote_deadline =
-		l->cs_config->proxmox || l->cs_config->sbd_watchdog_ms || has_unfencing(c);
+		l->cs_config->proxmox || l->cs_config->sbd_watchdog_ms || has_storage_fencing(c);
 	p->fencing = c->fence != QD_FENCE_OFF;
 	p->post_fail_ms = 1000 * or_default(c->post_fail_delay_s, 0);
 	p->post_join_ms = 1000 * or_default(c->post_join_delay_s, 0);

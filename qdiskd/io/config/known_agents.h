@@ -35,6 +35,8 @@ enum agent_trait {
 	AGENT_CANNOT_RACE = 1 << 12,
 	/* Unless it has the parameter "key", it runs corosync-cmapctl. */
 	AGENT_ASKS_COROSYNC = 1 << 13,
+	/* It only cuts the node off from storage, in either of these ways. */
+	AGENT_FENCES_STORAGE = AGENT_USES_KEYS | AGENT_DISABLES_PORT,
 };
 
 /** Return true if the agent, given by its name or its path, is known to have the trait. */

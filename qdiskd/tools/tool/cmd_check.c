@@ -177,6 +177,8 @@ int cmd_check(const struct options *o)
 	cib = tool_check_pacemaker(&g->inputs, &g->host);
 	if (!g->config.corosync_conf_only)
 		check_fence_agents(g->config.file, &g->host);
+	if (g->params.outage_mode)
+		tool_check_outage_methods(&g->inputs, &g->host);
 	tool_check_fence_host(&g->config, cib, &g->host);
 	tool_check_units(&g->host);
 	g->loopback = hosts_loopback_local(&g->config);

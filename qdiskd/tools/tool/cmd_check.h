@@ -69,6 +69,10 @@ void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
  */
 const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report);
 
+/** Warn of each node that has a method in cluster.conf whose success outage mode would not accept.
+ * This asks the agents for their metadata. */
+void tool_check_outage_methods(const struct check_inputs *inputs, struct check_report *report);
+
 /**
  * Return true if any file that matches the glob(7) pattern contains `text`. The pattern may contain
  * braces. Only the first 4 KiB of each file are searched.

@@ -466,6 +466,16 @@ old_option() {
 	agent_make old "cat '$tmp/old.xml'"
 	agent_finds 0 agent-metadata "fence_old is not known to obey the action" fence_old
 }
+# default_outage_finds AGENT NAMES...: expect these findings if outage_mode is not set.
+default_outage_finds() {
+	agent=$1 conf "$dev" && sed -i 's/outage_mode="0"//' "$tmp/conf" && finds 0 "${@:2}"
+}
+lone_start() {
+	script_make
+	agent_make mpath "cat '$tmp/storage.xml'"
+	default_outage_finds fence_home agent-metadata outage-fencing && [ ! -e "$tmp/shots" ] &&
+		default_outage_finds fence_power && default_outage_finds fence_mpath agent-unfence
+}
 script_in_cib() {
 	script_make
 	conf "$dev" && cib_with fence_home && checked 0 -c "$tmp/conf"
@@ -567,7 +577,7 @@ three_nodes_freeze_only_for_dlm() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 59
+plan 60
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -620,6 +630,7 @@ check fence_test_reports_node_without_fence_method no_method
 check fence_test_rejects_invalid_usage fence_usage
 check unknown_script_is_not_run_and_is_reported_as_untested script_is_untested
 check agent_with_option_instead_of_action_is_reported old_option
+check pair_that_could_not_start_alone_is_warned lone_start
 check script_in_the_cib_is_asked_as_pacemaker_asks_it script_in_cib
 check wrapper_of_the_manual_passes_the_action_on wrapper_of_the_manual
 check fence_delays_are_reported_unless_they_are_zero delays

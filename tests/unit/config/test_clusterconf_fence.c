@@ -75,6 +75,24 @@ TEST(fence_methods_and_devices_keep_their_order)
 	assert_int_equal(config.notice_count, 0);
 }
 
+#define AGENT(name) "<fencedevice name=\"d\" agent=\"" name "\"/>"
+
+static bool has_storage_agent(const char *in_node, const char *fencedevices)
+{
+	assert_int_equal(parse_fencing(in_node, fencedevices), 0);
+	return config.has_storage_agent;
+}
+
+TEST(storage_agent_is_recognized_by_its_name_if_a_node_uses_it)
+{
+	static const char method[] = METHOD("<device name=\"d\"/>");
+
+	assert_true(has_storage_agent(method, AGENT("fence_scsi")));
+	assert_true(has_storage_agent(method, AGENT("/usr/sbin/fence_brocade")));
+	assert_false(has_storage_agent(method, AGENT("fence_ipmilan")));
+	assert_false(has_storage_agent("", AGENT("fence_scsi")));
+}
+
 TEST(unfence_devices_are_parsed)
 {
 	assert_int_equal(

@@ -361,6 +361,15 @@ TEST(outage_mode_is_enabled_by_default_if_all_nodes_have_power_fencing, two)
 	}
 }
 
+TEST(storage_agent_without_unfencing_counts_as_storage_fencing, two)
+{
+	config.node[0].method_count = config.node[1].method_count = 1;
+	config.has_storage_agent = 1;
+	assert_accepted();
+	assert_false(params.outage_mode);
+	assert_true(params.keeps_vote_deadline);
+}
+
 TEST(vote_keeps_its_deadline_with_proxmox_sbd_or_storage_fencing, two)
 {
 	config.outage_mode = 1;
