@@ -344,6 +344,15 @@ CASE(caller_fences_a_running_node_if_this_node_is_not_master, follower,
 /* The master may never have seen the node run. */
 CASE(caller_fences_a_dead_node_that_the_master_has_not_evicted, follower, n2->dead = true,
      replies("fence n2 5", "yours "))
+CASE(caller_fences_once_the_master_reports_a_success_that_is_not_power_fencing, follower,
+     n2->eviction = QD_EVICTION_PUBLISHED, n2->evicted_incarnation = FAILED_ONE,
+     replies("fence n2 5", "runs "), n2->notice_reports_fencing = true,
+     replies("fence-wait n2", "yours "))
+CASE(caller_does_not_fence_a_node_that_has_rebooted_after_the_fencing_by_the_master, follower,
+     n2->eviction = QD_EVICTION_PUBLISHED, n2->evicted_incarnation = FAILED_ONE,
+     n2->notice_reports_fencing = true, replies("fence n2 5", "yours "),
+     n2->eviction = QD_EVICTION_NONE, n2_restarts(QD_EXT_BOOTED),
+     replies("fence-incarnation n2", "ok 5\n"), replies("fence n2 5", "done "))
 CASE(caller_does_not_fence_without_quorum, follower, d.engine.state.cs.quorate = false,
      replies("fence n2 5", "later "))
 
