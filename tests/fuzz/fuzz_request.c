@@ -178,6 +178,7 @@ static void daemon_fill(struct fuzz *f)
 	s->cs.membership_count = fuzz_u8(f) & 3;
 	s->master = fuzz_u8(f) % 4;
 	s->cs.quorate = s->cs.connected = fuzz_u8(f) & 1;
+	s->cs.members = s->cs.connected ? qd_bit(1) : 0;
 	for (uint32_t i = 0; i < 3; i++) {
 		struct qd_peer *m = &s->peer[i];
 		uint8_t how = fuzz_u8(f);

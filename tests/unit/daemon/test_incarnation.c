@@ -307,6 +307,10 @@ TEST(confirmation_is_rejected_while_the_node_is_a_corosync_member, setup)
 	replies("fence-ack 2", "ok n2 2");
 }
 
+CASE(confirmation_is_rejected_until_the_membership_is_known, setup, n2->block.incarnation = 0,
+     d.engine.state.cs.members = 0, replies("fence-missing", "refused qdiskd does not know"),
+     replies("fence-ack 2", "refused qdiskd does not know"), is(credited, 0))
+
 CASE(rejected_confirmation_blames_the_disk_if_it_cannot_be_read, setup,
      replies("fence-ack 2", "refused its last heartbeat"), d.snapshot.failing.error = EIO,
      replies("fence-ack 2", "refused this node cannot read the quorum disk"))
