@@ -28,6 +28,7 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 		peer_record_off(s, id);
 		if (in->first_hand)
 			qd_guard_observe_stop(&s->guard, &s->params, id, in->fenced_incarnation);
+		s->own.defeated |= s->guard.outage.stopped;
 		if (qd_needs_first_hand_news(s, id))
 			m->fence_next_ms = in->now_ms + fence_pause_ms(m->fence_attempts);
 		logmsg_add(out, QD_LOGMSG_FENCE_OK, id, 0, 0);

@@ -28,7 +28,9 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slo
 }
 
 /* Obey an eviction. No rule relies on the victim's reset, so a node that has not been configured to
- * reset itself only starts over.
+ * reset itself only starts over. So does the winner of a pair, which has fenced its evictor and may be
+ * running the services. The evictor gets no vote apart from it until it writes again; see
+ * qdisk-proof(7), "The evicted winner of a pair".
  *
  * The exception is a node that has been reported as fenced, because its services may be running
  * elsewhere too. After storage fencing, rejoining would get it unfenced with those services. After a
@@ -36,7 +38,9 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slo
 static enum own eviction_obey(struct qd_state *s, const struct qd_slot *slot,
 			      struct qd_actions *out)
 {
-	if (!s->params.rejoins || slot->eviction.reported_fenced) {
+	const bool rejoins = s->params.rejoins || qd_has(s->own.defeated, slot->eviction.evictor);
+
+	if (!rejoins || slot->eviction.reported_fenced) {
 		self_fence(s, out, QD_SELF_FENCE_EVICTED);
 		return OWN_TERMINATE;
 	}
@@ -234,5 +238,6 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	s->own.block = *b;
 	survivor_write_started(s, in->now_ms);
 	s->own.completed = false;
+	s->own.defeated = 0;
 	s->cycle.write_in_flight = true;
 }

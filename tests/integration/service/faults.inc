@@ -44,6 +44,7 @@ LARGER_CASES="split:3:1:4:late split:3:4:4:late split:3:3:4:fast split:4:1:5:fas
 
 # The fault's target and all later nodes are in a second room, whose link fails for that many seconds.
 ROOM_CASES="link_to_room_with_disk,60:2:1:2:fast link_to_room_without_disk,60:2:1:2:fast
+	link_to_room_with_only_the_disk,60:2:1:2:fast
 	link_to_room_with_disk,37:3:1:3:fast link_to_room_with_disk,60:3:1:3:late link_to_room_with_disk,130:3:1:3:late
 	link_to_room_without_disk,60:3:1:3:fast link_to_room_with_disk,60:3:1:4:fast link_to_room_without_disk,60:3:1:4:fast
 	link_to_room_with_disk,60:4:1:5:fast link_to_room_without_disk,60:4:1:5:fast"
@@ -589,6 +590,24 @@ room_link_fails() {
 }
 fault_link_to_room_with_disk() { room_link_fails "$1" "$2" "$(seq -s ' ' $(($1 - 1)))"; }
 fault_link_to_room_without_disk() { room_link_fails "$1" "$2" "$(seq -s ' ' "$1" "$RIG_N")"; }
+
+# In a pair, n2 has the disk in its room, and n1 has both BMCs. n2 evicts n1 but is fenced by it. n1 reads
+# that eviction when the link returns, and must keep its power.
+fault_link_to_room_with_only_the_disk() {
+	faulty+=" 2"
+	may_report "$DISK_CAUSES|unknown|fence-request" "$(all_nodes)"
+	lun_do maxhang 900 > /dev/null
+	link_cut "1 101 102" 2
+	disk_path 1 hang rw
+	unreachable 2 101
+	disk_was_hit 1
+	nap "$2"
+	await 180 has_died 2
+	link_restore
+	disk_path 1 ok
+	! has_disk || await 90 has_read_its_eviction 1
+}
+has_read_its_eviction() { has_died "$1" || log_contains "$1" "this node has been evicted"; }
 
 # disk_dies NODES: their requests hang for good, so 'qdisk-tool why' cannot read the disk there. The
 # observation outlasts the default path_timeout.
