@@ -168,9 +168,9 @@ static bool has_fence_qdisk(const struct cib *cib)
 	return false;
 }
 
-static bool pair_races(const struct qd_params *p, const struct cib *cib)
+bool tool_check_pair_races(const struct qd_params *p, const struct cib *cib)
 {
-	return p->outage_mode && p->node_count == 2 && !cib_fencing_may_leave_running(cib);
+	return p->outage_mode && p->node_count == 2 && !(cib && cib_fencing_may_leave_running(cib));
 }
 
 /* A fence delay decides a race between two quorate nodes. With a quorum disk only one of them is
@@ -360,7 +360,7 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 		return NULL;
 	}
 	if (cib.policy != CIB_POLICY_IGNORE && !inputs->corosync->two_node)
-		cib_delays_check(&cib, pair_races(inputs->params, &cib), report);
+		cib_delays_check(&cib, tool_check_pair_races(inputs->params, &cib), report);
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
 	inputs->may_use_health = cib.has_health_agent && cib.has_health_rule;
 	inputs->stonith_off = cib.fencing_disabled;

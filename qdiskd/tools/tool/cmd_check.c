@@ -105,11 +105,33 @@ static void check_fence_agents(const char *file, struct check_report *report)
 			      strerror(-rc));
 }
 
+/* Report how long a node's fence devices took to answer qdiskd's test. `node` is from the status. */
+static void add_fence_time(json_object *node, const struct qd_params *p, const struct cib *cib,
+			   struct check_report *report)
+{
+	const long long ms = reply_number(node, "fence_devices_ms");
+	const char *name = reply_string(node, "name");
+
+	if (ms > p->fence_delay_ms && tool_check_pair_races(p, cib))
+		check_add_finding(
+			report, QD_SEV_WARNING, "fence-time",
+			"raise fence_delay on both nodes, as qdisk(5) advises",
+			"the fence devices of %s responded in %lld ms, but fence_delay is only %u ms, "
+			"so both nodes may be fenced after a partition in outage mode",
+			name, ms, p->fence_delay_ms);
+	else if (ms > 0)
+		check_add_finding(
+			report, QD_SEV_INFO, "fence-time", "",
+			"the fence devices of %s responded in %lld ms; actual fencing takes longer",
+			name, ms);
+}
+
 /*
  * If qdiskd is running, add the problems that `qdisk-tool status` would display to the report,
  * together with the response time of each node's fence devices.
  */
-static void add_daemon_problems(struct check_report *report)
+static void add_daemon_problems(const struct qd_params *params, const struct cib *cib,
+				struct check_report *report)
 {
 	static char reply[STATUS_REPLY_MAX + 1];
 	json_object *r = tool_ask(STATUS_SOCKET, "status", STATUS_MS, reply, sizeof(reply)) > 0
@@ -129,17 +151,8 @@ static void add_daemon_problems(struct check_report *report)
 				  reply_string(p, "text"));
 	}
 	all = reply_get(r, "nodes");
-	for (size_t i = 0; i < reply_count(all); i++) {
-		json_object *n = json_object_array_get_idx(all, i);
-		long long ms = reply_number(n, "fence_devices_ms");
-
-		if (ms > 0)
-			check_add_finding(
-				report, QD_SEV_INFO, "fence-time", "",
-				"the fence devices of %s responded in %lld ms; actual fencing "
-				"takes longer",
-				reply_string(n, "name"), ms);
-	}
+	for (size_t i = 0; i < reply_count(all); i++)
+		add_fence_time(json_object_array_get_idx(all, i), params, cib, report);
 	(void)json_object_put(r);
 }
 
@@ -188,7 +201,7 @@ int cmd_check(const struct options *o)
 	if (getenv(CHECK_RECORD_VARIABLE))
 		return first_error_print(&g->report);
 	if (!o->where)
-		add_daemon_problems(&g->report);
+		add_daemon_problems(&g->params, cib, &g->report);
 	if (o->json)
 		tool_check_json(&g->inputs, &g->report, stdout);
 	else

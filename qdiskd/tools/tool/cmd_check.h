@@ -74,6 +74,14 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 void tool_check_outage_methods(const struct check_inputs *inputs, struct check_report *report);
 
 /**
+ * Return true if the cluster is a pair whose nodes race to fence each other in a partition without
+ * the disk, so that it relies on fence_delay. See qdisk-protocol(7), "Outage mode".
+ *
+ * @param cib  the result of tool_check_pacemaker(); may be NULL
+ */
+bool tool_check_pair_races(const struct qd_params *params, const struct cib *cib);
+
+/**
  * Return true if any file that matches the glob(7) pattern contains `text`. The pattern may contain
  * braces. Only the first 4 KiB of each file are searched.
  */

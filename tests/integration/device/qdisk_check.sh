@@ -86,6 +86,7 @@ tool() {
 		[ ! -e "$0/sys" ] || { mount --bind "$0/sys" /sys/dev/block; mount --bind "$0/run" /run; }
 		[ ! -e "$0/nodes" ] || { mkdir /var/lib/iscsi; cp -r "$0/nodes" /var/lib/iscsi; }
 		[ ! -e "$0/cib" ] || { mkdir -p /var/lib/pacemaker/cib; cp "$0/cib" /var/lib/pacemaker/cib/cib.xml; }
+		[ ! -e "$0/qdiskd" ] || { mount -t tmpfs none /run; ln -s "$0/qdiskd" /run/qdiskd; }
 		exec "$@"' "$tmp" "$BUILD/qdisk-tool" "$@" > "$tmp/out" 2> "$tmp/err" || rc=$?
 	cat "$tmp/out" "$tmp/err"
 	[ $rc = "$want" ] || because "exit status $rc, wanted $want"
@@ -574,10 +575,47 @@ three_nodes_freeze_only_for_dlm() {
 		policy_is_rated '' stop fence_power && policy_is_rated info freeze fence_power fstype=gfs2 &&
 		policy_is_rated warning stop fence_power fstype=gfs2 && conf "$dev"
 }
+# fence_time_is SEVERITY MS: if qdiskd has measured this time for the fence devices of n2, the finding
+# about it has this severity. With -c, the tool would not ask qdiskd.
+fence_time_is() {
+	local found
+	jq -n --argjson ms "$2" '{ version: 1, corosync: {}, problems: [],
+		nodes: [{ name: "n1" }, { name: "n2", fence_devices_ms: $ms }] }' > "$tmp/reply"
+	COROSYNC_CLUSTER_CONFIG_FILE=$tmp/conf checked 0 --json || return 1
+	keep fence-time
+	found=$(jq -r '.findings[] | select(.name == "fence-time") | .severity' "$tmp/out")
+	[ "$found" = "$1" ] || because "a response in $2 ms is rated '$found', wanted '$1'"
+}
+fence_times_are_rated() {
+	local racing='outage_mode="1" fence_delay="2"'
+	conf "$dev" "$racing" && fence_time_is warning 2001 && fence_time_is info 2000 || return 1
+	conf "$dev" 'outage_mode="1" fence_delay="3"' && fence_time_is info 2001 || return 1
+	conf "$dev" "$racing" && cib_with fence_power && fence_time_is warning 2001 || return 1
+
+	# No pair races with storage fencing, without outage mode, or in a larger cluster.
+	cib_with fence_scsi && fence_time_is info 2001 && rm "$tmp/cib" || return 1
+	conf "$dev" 'fence_delay="2"' && fence_time_is info 2001 || return 1
+	conf "$dev" "$racing"
+	sed -i '/name="n2"/ { p; s/2"/3"/g; }; s/votes="1"/votes="2"/; s/<heuristic [^>]*>//' "$tmp/conf"
+	fence_time_is info 2001
+}
+# with_daemon COMMAND...: run the command while a stand-in for qdiskd answers with $tmp/reply.
+with_daemon() {
+	local daemon rc
+	rm -f "$tmp/cib"
+	mkdir "$tmp/qdiskd"
+	"$BUILD/tests/device/status_daemon" "$tmp/qdiskd/control.sock" file "$tmp/reply" &
+	daemon=$!
+	wait_for 30 test -S "$tmp/qdiskd/control.sock" && "$@"
+	rc=$?
+	kill $daemon
+	rm -rf "$tmp/qdiskd" "$tmp/cib"
+	return $rc
+}
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 60
+plan 61
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -638,5 +676,6 @@ check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
 check no_quorum_policy_is_rated_by_the_kind_of_fencing policies
 check no_quorum_policy_stop_is_reported_in_outage_mode outage_mode_needs_freeze
 check freeze_is_reported_on_three_nodes_without_dlm three_nodes_freeze_only_for_dlm
+check fence_device_slower_than_fence_delay_is_a_warning_in_a_racing_pair with_daemon fence_times_are_rated
 check fence_test_says_so_if_there_is_nothing_to_test fence_without_file
 check findings_have_the_expected_severities_texts_and_remedies wording
