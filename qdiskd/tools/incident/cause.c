@@ -237,16 +237,29 @@ static uint64_t outage_end_ms(const struct timeline *s, const struct timeline_ev
 }
 
 /*
- * Return the nodes without the disk. The writer of `outage` has lacked it since `first`. If outage mode
- * began only much later, the members that left meanwhile may have had the disk all along.
+ * Return the nodes that are known to have lacked the disk. The writer of `outage` has lacked it since
+ * `first`. A member that left before the outage was recorded may have had the disk all along, and so
+ * may one whose qdiskd had stopped or died. Such a node counts only if its own records show the fault.
  */
-static qd_mask outage_nodes(const struct timeline_event *first, const struct timeline_event *outage)
+static qd_mask outage_nodes(const struct timeline *s, const struct timeline_event *first,
+			    const struct timeline_event *outage)
 {
-	const bool began_late = !(first->conditions & IN_DISK_OUTAGE) &&
-				event_is(outage, EVENT_DISK_LOST_FOR_ALL) &&
-				outage->at_ms > first->at_ms + PARTITION_MS;
+	qd_mask nodes = qd_bit(outage->data.writer), stopped = 0;
 
-	return (began_late ? outage : first)->data.members | qd_bit(outage->data.writer);
+	for (const struct timeline_event *e = s->event; e <= outage; e++) {
+		if (event_is(e, EVENT_STOPPING | EVENT_NODE_DEAD))
+			stopped |= qd_bit(e->data.node);
+		else if (event_is(e, EVENT_STARTED))
+			stopped &= ~qd_bit(e->data.node);
+		if (e >= first && e->data.writer == outage->data.writer &&
+		    event_is(e, EVENT_DISK_LOST_FOR_ALL))
+			nodes |= e->data.members & ~stopped;
+	}
+	for_each_node (id, first->data.members) {
+		if (node_state_at(s, id, outage->at_ms) & LACKS_DISK)
+			nodes |= qd_bit(id);
+	}
+	return nodes;
 }
 
 /* Find a disk outage. It may have begun long before the incident. */
@@ -267,7 +280,7 @@ static struct cause disk_outage(const struct incident *i)
 			*first = e;
 		if (*first && at >= i->first && (e->conditions & IN_DISK_OUTAGE))
 			return (struct cause){ .kind = CAUSE_DISK_OUTAGE,
-					       .nodes = outage_nodes(*first, e),
+					       .nodes = outage_nodes(s, *first, e),
 					       .event = *first,
 					       .end_ms = outage_end_ms(s, e) };
 	}

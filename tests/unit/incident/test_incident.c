@@ -667,6 +667,74 @@ TEST(node_that_had_the_disk_until_it_failed_is_not_part_of_the_outage, pair)
 	has(text, "unavailable to n2 from 22:15:00");
 }
 
+/* n1 and n2 lose the disk together with n3, and enter outage mode once corosync has dropped n3. */
+static void link_to_n3_and_the_disk_fails(bool n3_loses_the_disk)
+{
+	for (uint8_t id = 1; id <= (n3_loses_the_disk ? 3 : 2); id++)
+		put(id == 3 ? 102 : 100, id, "disk-hangs", id);
+	membership(108, 1, 3, true);
+	membership(108, 2, 3, true);
+	membership(108, 3, 4, false);
+	put(109, 1, "disk-lost-for-all", 1);
+	put(109, 2, "disk-lost-for-all", 2);
+}
+
+CASE(separated_node_that_kept_the_disk_is_not_part_of_the_outage, trio,
+     link_to_n3_and_the_disk_fails(false), assert_causes(7, "disk-outage+partition"),
+     has(text, "unavailable to n1 and n2 from 22:15:00"))
+
+CASE(separated_node_that_recorded_its_loss_of_the_disk_is_part_of_the_outage, trio,
+     link_to_n3_and_the_disk_fails(true), assert_causes(7, "disk-outage+partition"),
+     has(text, "unavailable to n1, n2 and n3 from 22:15:00"))
+
+TEST(member_whose_qdiskd_has_died_is_not_said_to_have_lacked_the_disk, pair)
+{
+	dies(10, 2, 1);
+	put(1000, 1, "disk-hangs", 1);
+	put(1006, 1, "disk-lost-for-all", 1);
+	assert_causes(1, "unknown, disk-outage");
+	has(text, "unavailable to n1 from");
+}
+
+TEST(members_of_an_earlier_outage_are_not_part_of_the_next, trio)
+{
+	put(10, 1, "disk-hangs", 1);
+	put(16, 1, "disk-lost-for-all", 1);
+	put(20, 1, "disk-answers", 1);
+	link_to_n3_and_the_disk_fails(false);
+	assert_causes(7, "disk-outage, disk-outage+partition");
+	has(text, "unavailable to n1 and n2 from 22:15:00");
+}
+
+TEST(node_that_left_without_records_is_not_said_to_have_lacked_the_disk, pair)
+{
+	put(100, 1, "disk-hangs", 1);
+	heartbeats_until(100, 2);
+	membership(108, 1, 1, false);
+	put(110, 1, "disk-lost-for-all", 1);
+	assert_causes(1, "disk-outage+unknown");
+	has(text, "unavailable to n1 from 22:15:00");
+}
+
+TEST(member_whose_qdiskd_has_stopped_is_not_part_of_the_outage, pair)
+{
+	put(10, 2, "stopping", 2);
+	put(1000, 1, "disk-lost-for-all", 1);
+	assert_causes(1, "stop, disk-outage");
+	has(text, "unavailable to n1 from 22:30:00");
+}
+
+TEST(member_whose_qdiskd_has_started_again_is_part_of_the_outage, pair)
+{
+	put(10, 2, "stopping", 2);
+	start(20, 2, QD_STARTED_BOOT);
+	membership(21, 2, 3, true);
+	heartbeats_until(998, 2);
+	put(1000, 1, "disk-lost-for-all", 1);
+	assert_causes(1, "stop, disk-outage");
+	has(text, "unavailable to n1 and n2 from 22:30:00");
+}
+
 TEST(slow_disk_is_mentioned_with_the_loss_of_quorum, pair)
 {
 	put(95, 2, "disk-slow", 2);
