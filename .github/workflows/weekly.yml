@@ -28,6 +28,8 @@ jobs:
           - service SERVICE_KINDS=add WORK=all
           - service SERVICE_KINDS=conf CASES=all
           - service SERVICE_KINDS=conf WORK=all
+          - service SERVICE_KINDS=classic CASES=all
+          - service SERVICE_KINDS=classic WORK=all
           - soak SOAK=rounds ROUNDS=1
           - soak SOAK=everyday
           - soak SOAK=model

@@ -58,7 +58,7 @@ peer_qdisk_short_token() {
 	node_exec 1 qdisk-tool set token=1500 --yes
 }
 
-# The cluster.conf of the README, with its long token and Pacemaker's fence device. It is measured only
+# The cluster.conf of the README, with its longer token and Pacemaker's fence device. It is measured only
 # if BENCH_PEERS names it, because its timeouts are not comparable with the others.
 peer_readme() {
 	local n

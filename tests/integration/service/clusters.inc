@@ -3,12 +3,15 @@
 # clusters.inc: the kinds of cluster that the service tests compare. Each has Pacemaker, a web
 # server with its own address, and a client that fetches the page 20 times a second.
 #
-#	none       no quorum disk: two_node with a fence delay that favors n1, or a plain majority.
-#	           All timings are the defaults.
-#	add        the same cluster after the real 'qdisk-tool add-disk'
-#	conf       the cluster.conf of qdisk-setup(7), with its router, heuristic and health agent,
-#	           started by 'cman_tool join'. The times of that file are shortened to 30 percent.
-#	none-conf  like none, with the router and the token and consensus timeouts of conf
+#	none          no quorum disk: two_node with a fence delay that favors n1, or a plain majority.
+#	              All timings are the defaults.
+#	add           the same cluster after the real 'qdisk-tool add-disk'
+#	conf          the cluster.conf of qdisk-setup(7), with its router, heuristic and health agent,
+#	              started by 'cman_tool join'. The times of that file are shortened to 30 percent.
+#	classic       like conf, with the timings that users bring from CMAN, shortened likewise: a token
+#	              timeout of 21 s, interval="1" and tko="10"
+#	none-conf     like none, with the router and the token and consensus timeouts of conf
+#	none-classic  the same for classic
 #
 # The fence agent is Debian's fence_ipmilan. Each node reaches the simulated BMCs over its only
 # network cable, so a network fault affects fencing. n1 is the master
@@ -118,23 +121,35 @@ disk_add() {
 
 # ---- cluster.conf ----
 
-# guide_nodes_boot COUNT: the guide's token timeout of 21 s gives a consensus timeout of 2 s for a
-# pair, and otherwise of 23 s.
-guide_nodes_boot() {
+# has_cluster_conf: succeed if the cluster of the kind $kind has a cluster.conf.
+# shellcheck disable=SC2154	# set by the callers
+has_cluster_conf() { [[ $kind == conf || $kind == classic ]]; }
+
+# routed_nodes_boot COUNT [key=value...]: like nodes_boot, with a default router.
+routed_nodes_boot() {
 	local n
-	nodes_boot "$1" token=6300 consensus=$(($1 == 2 ? 600 : 6900))
+	nodes_boot "$@"
 	router_start
 	for n in $(all_nodes); do node_exec "$n" ip route add default via "$ROUTER" dev eth0; done
 }
 
-# Print the guide's <quorumd>. It is taken from the page, so that the two cannot drift apart.
+# The guide's timeouts and its <quorumd> are taken from the page, so that the two cannot drift apart.
+GUIDE_PAGE=$RIG_DIR/../../../man/qdisk-setup.7
+
+# guide_timeout NAME: print the shortened value of this attribute of <totem>.
+guide_timeout() { echo $(($(sed -n "s/^  <totem.* $1=\"\([0-9]*\)\".*/\1/p" "$GUIDE_PAGE") * 3 / 10)); }
+
+# With the shortened timeouts, the default fence_delay suits the same devices as the guide's value does.
 guide_stanza() {
-	sed -n '/^  <quorumd/,/^  <\/quorumd>/p' "$RIG_DIR/../../../man/qdisk-setup.7" | sed "
+	sed -n '/^  <quorumd/,/^  <\/quorumd>/p' "$GUIDE_PAGE" | sed "
+		s/ fence_delay=\"[0-9]*\"//
 		s/\"alpha\"/\"rig\"/
 		s/votes=\"1\"/votes=\"$((RIG_N - 1))\"/
-		s/interval=\"1\"/interval=\"0.3\"/
-		s/interval=\"2\"/interval=\"0.6\"/
 		s/192.0.2.254/$ROUTER/"
+}
+
+classic_stanza() {
+	guide_stanza | sed 's/<quorumd /&interval="0.3" tko="10" /; s/<heuristic /&interval="0.6" tko="4" /'
 }
 
 # guide_resources SERVICE_NODE: the rule is that of ocf_qdisk_health(7).
@@ -178,14 +193,17 @@ node_join() {
 	node_exec "$1" rm -r /usr/sbin/systemctl /run/systemd/system
 }
 
-cluster_conf() {	# SERVICE_NODE
+cluster_conf() { cluster_join "$1" "$(guide_stanza)"; }	# SERVICE_NODE
+cluster_classic() { cluster_join "$1" "$(classic_stanza)"; }	# SERVICE_NODE
+
+cluster_join() {	# SERVICE_NODE QUORUMD_ELEMENT
 	local n policy=stop
 	[ "$RIG_N" != 2 ] || policy=freeze
 	mkqdisk_in 1 -y -c /dev/qlun -l rig > /dev/null
 	guide_resources "$1" | pacemaker_configure stonith-timeout=60s no-quorum-policy=$policy
 	for n in $(all_nodes); do
 		packages_install "$n"
-		cluster_conf_print "$(guide_stanza)" | cluster_conf_install "$n"
+		cluster_conf_print "$2" | cluster_conf_install "$n"
 	done
 	for n in $(all_nodes); do node_join "$n"; done
 	await 90 nodes_quorate "$(all_members)"
@@ -209,8 +227,13 @@ served_by() { [ "$(serving_node)" = "$1" ]; }
 # cluster_make KIND COUNT SERVICE_NODE: return when the client gets the page from that node.
 cluster_make() {
 	local n
-	if [[ $1 == *conf ]]; then guide_nodes_boot "$2"; else nodes_boot "$2"; fi
-	"cluster_${1%-conf}" "$3"
+	case $1 in
+	*conf) routed_nodes_boot "$2" token="$(guide_timeout token)" consensus="$(guide_timeout consensus)" ;;
+	# With a token timeout of 21 s, CMAN's consensus timeout is 2 s for a pair, and otherwise 23 s.
+	*classic) routed_nodes_boot "$2" token=6300 consensus=$(($2 == 2 ? 600 : 6900)) ;;
+	*) nodes_boot "$2" ;;
+	esac
+	"cluster_${1%-*}" "$3"
 	: > "$RIG_ST/page.log"
 	rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"
 	# shellcheck disable=SC2046	# a list of nodes

@@ -63,24 +63,27 @@ expected_failure() {
 
 # intended_difference KIND CASE: print the counts in which the case may be worse by design, a colon, and
 # the reason. Which of them are worse depends on where the service and Pacemaker's DC run. Most follow
-# from the guide's cluster.conf.
+# from the explicit timings of the kind "classic".
 intended_difference() {
 	local tko="a node that has missed tko heartbeats is fenced"
 	[[ $2 != request_without_qdiskd:*:3:???? ]] || echo "restarts downtime: a DC without qdiskd lacks the vote, and stops the services"
-	[ "$1" = conf ] || return 0
-	case $2 in
-	short_pause,5:1:1:2:fast) echo "restarts: $tko" ;;
-	short_pause,5:2:2:*) echo "downtime: $tko" ;;
-	short_cable_with_disk,*) echo "restarts resets downtime: $tko" ;;
-	link_to_room_with_disk,*) echo "downtime: $tko" ;;
-	lost_disk:*) echo "restarts resets: $tko" ;;
-	power_after_disk_loss:*) echo "lost resets: $tko" ;;
-	request_after_disk_loss:*) echo "resets: $tko" ;;
-	request_with_hung_qdiskd:*:2:????) echo "restarts resets unfenced: $tko" ;;
-	request_with_hung_qdiskd:*:3:????) echo "restarts resets unfenced downtime: $tko" ;;
-	power_and_disk:*:2:fast | request_without_qdiskd:*:2:fast)
+	[ "$1" != add ] || return 0
+	case $1:$2 in
+	classic:short_pause,5:1:1:2:fast) echo "restarts: $tko" ;;
+	classic:short_pause,5:2:2:*) echo "downtime: $tko" ;;
+	classic:short_cable_with_disk,*) echo "restarts resets downtime: $tko" ;;
+	classic:link_to_room_with_disk,*) echo "downtime: $tko" ;;
+	classic:lost_disk:*) echo "restarts resets: $tko" ;;
+	classic:power_after_disk_loss:*) echo "lost resets: $tko" ;;
+	classic:request_after_disk_loss:*) echo "resets: $tko" ;;
+	classic:request_with_hung_qdiskd:*:2:????) echo "restarts resets unfenced: $tko" ;;
+	classic:request_with_hung_qdiskd:*:3:????) echo "restarts resets unfenced downtime: $tko" ;;
+	conf:short_cable_with_disk,4.5:*) echo "restarts resets: once corosync has dropped a silent node, qdiskd fences it a second sooner than Pacemaker" ;;
+	conf:lost_disk:*) echo "restarts resets downtime: a node that has lacked the disk for path_timeout is fenced" ;;
+	conf:link_to_room_with_disk,*:[35]:????) echo "downtime: without outage mode, the room with the disk wins" ;;
+	conf:power_after_disk_loss:* | *:power_and_disk:*:2:fast | *:request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
-	power_and_disk:*:3:fast | lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
+	*:power_and_disk:*:3:fast | *:lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
 	esac
 }
 
@@ -124,7 +127,7 @@ STOP_CAUSES='stop|cluster-stop|corosync'
 # requests only if they go through fence_qdisk, as they do with cluster.conf.
 cause_of() {
 	local request=unknown
-	[ "$kind" != conf ] || request=fence-request
+	! has_cluster_conf || request=fence-request
 	case $1 in
 	short_pause) echo 'stall|unknown?' ;;
 	short_cable_with_disk | lost_disk | link_to_room_*) echo "$DISK_CAUSES|unknown?" ;;
@@ -577,7 +580,7 @@ link_restore() { mark "link restored" && in_switch nft delete table bridge link;
 room_link_fails() {
 	local first second
 	first=$(seq -s ' ' $(($1 - 1))) second=$(seq -s ' ' "$1" "$RIG_N")
-	if [ "$kind" != conf ] && [ $((RIG_N % 2)) = 1 ]; then faulty+=" $second"; else faulty+=" $3"; fi
+	if ! has_cluster_conf && [ $((RIG_N % 2)) = 1 ]; then faulty+=" $second"; else faulty+=" $3"; fi
 	may_report "$DISK_CAUSES|unknown|fence-request" "$(all_nodes)"
 	lun_do maxhang 900 > /dev/null
 	link_cut "$first 10${first// / 10}" "$second 10${second// / 10}"
@@ -632,8 +635,8 @@ fault_power_and_disk() {
 
 # The node loses nothing but the disk, for longer than qdiskd would wait for a path to fail over.
 fault_lost_disk() {
-	AT_LEAST_S=130
 	disk_dies "$1"
+	AT_LEAST_S=165 LIMIT_S=240
 	disk_was_hit "$1"
 }
 

@@ -152,7 +152,7 @@ explanation_check() {
 	request_with_hung_qdiskd*) interrupted=$(another_node "$2") && truth_expect 'stall?' "$interrupted" "$TRUTH_SINCE_MS" ;;
 	esac
 	# At tko expiry, the node with the hung daemon may be fenced before its request has any effect.
-	if [ "$kind:$1" = conf:request_with_hung_qdiskd ] && has_died "$interrupted"; then
+	if [ "$kind:$1" = classic:request_with_hung_qdiskd ] && has_died "$interrupted"; then
 		has_died "$2" || : > "$RIG_ST/faults.json"
 		truth_expect 'stall|unknown' "$interrupted" "$TRUTH_SINCE_MS"
 	fi
@@ -175,7 +175,7 @@ explanation_check() {
 }
 
 run() {
-	local kind=${1%-conf} fault amount second target home count device since watchers prediction=- why=- n
+	local kind=${1%-*} fault amount second target home count device since watchers prediction=- why=- n
 	local faulty='' must_die='' must_not_be_fenced='' interrupted='' disk_is_dead='' optional_causes=()
 	local server_pid serving='' failures=0
 	IFS=: read -r fault target home count device <<< "$2"
@@ -199,7 +199,7 @@ run() {
 	watchers+=($!)
 	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
 	since=$(rig_now)
-	[ "$kind" != conf ] || may_report heuristic "$(without_router "$fault" "$target")"
+	! has_cluster_conf || may_report heuristic "$(without_router "$fault" "$target")"
 	# A second fault can remove a node before the first one has had any effect.
 	truth_inject "$(cause_of "$fault")${second:+?}" "$target" "fault_$fault" "$target" "$amount"
 	[ -z "$second" ] || second_fault "$second"

@@ -7,7 +7,7 @@
 kinds=${SERVICE_KINDS:-add conf}
 
 # control_of KIND: print the kind of cluster that has the same timeouts, but no quorum disk.
-control_of() { if [ "$1" = conf ]; then echo none-conf; else echo none; fi; }
+control_of() { if [ "$1" = add ]; then echo none; else echo "none-$1"; fi; }
 
 pick() { picked=${*:RANDOM % $# + 1:1}; }
 

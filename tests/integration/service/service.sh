@@ -27,7 +27,8 @@
 # Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
 #                               can be resumed; remove it after changing the code
 #              SERVICE_JOBS     the number of clusters that run at once (default 4)
-#              SERVICE_KINDS    the kinds of cluster with a quorum disk (default "add conf")
+#              SERVICE_KINDS    the kinds of cluster with a quorum disk: some of add, conf and classic
+#                               (default "add conf")
 #              SERVICE_SEED     the number that determines the pairs (default: a random one)
 set -u
 here=$(cd "$(dirname "$0")" && pwd)

@@ -100,7 +100,7 @@ step_fencing() { administer crm_attribute --name stonith-enabled --update "$1"; 
 # device_role_set NODE ROLE: with cluster.conf, Pacemaker has one device for all nodes.
 device_role_set() {
 	local device=fence-n$1
-	[ "$kind" != conf ] || device=fence
+	! has_cluster_conf || device=fence
 	administer crm_resource --resource "$device" --meta -p target-role -v "$2"
 }
 step_disable_device() { device_role_set "$1" Stopped; }

@@ -124,7 +124,7 @@ explanation_check() {
 }
 
 run() {
-	local kind=${1%-conf} steps step number=0 since since_ms until watcher
+	local kind=${1%-*} steps step number=0 since since_ms until watcher
 	local vacated condemned in_standby='' maintenance=off serving='' failures=0
 	IFS=, read -ra steps <<< "$2"
 	cluster_make "$1" "${steps[0]}" 1

@@ -75,8 +75,8 @@ options_of_join_survive_a_boot() {
 
 # The administrator does not even increase config_version.
 boot_applies_new_timings() {
-	edit 's/21000/41000/; s/interval="1"/interval="2"/' && etc_copy cluster 2 &&
-		machine_reboot 1 2 && cmap_is 1 runtime.config.totem.token 41000 &&
+	edit 's/10000/9000/' && etc_copy cluster 2 &&
+		machine_reboot 1 2 && cmap_is 1 runtime.config.totem.token 9000 &&
 		await has_votes 1 3 && await has_votes 2 3
 }
 
@@ -91,22 +91,22 @@ node_that_was_stopped_boots_with_the_new_node_list() {
 }
 
 invalid_file_does_not_stop_corosync() {
-	mistake_keeps_the_file 's/tko="10"/tko="ten"/' 'cluster.conf:.*tko="ten"' &&
+	mistake_keeps_the_file 's/<quorumd /&tko="ten" /' 'cluster.conf:.*tko="ten"' &&
 		mistake_keeps_the_file 's/authkey/nokey/' 'nokey: No such file' &&
 		mistake_keeps_the_file 's/name="n1"/name="localhost"/' 'maps localhost to' &&
 		mistake_keeps_the_file 's/name="n1"/name="typo"/' 'has not accepted'
 }
 
 regeneration_needs_neither_the_disk_nor_the_network() {
-	touch "$M/n1/no-lun" && machine_reboot 1 && edit 's/41000/42000/' &&
+	touch "$M/n1/no-lun" && machine_reboot 1 && edit 's/9000/9100/' &&
 		on 1 'test ! -e /dev/quorum; systemctl stop corosync
 			ip address flush eth0; ip link set eth0 down
 			/usr/libexec/qdisk/qdisk-regenerate' &&
-		machine 1 grep -q 'token: 42000' $generated
+		machine 1 grep -q 'token: 9100' $generated
 }
 
 manually_maintained_file_is_not_touched() {
-	machine 1 sed -i 1d $generated && edit 's/42000/43000/' && boot_keeps_the_file
+	machine 1 sed -i 1d $generated && edit 's/9100/9200/' && boot_keeps_the_file
 }
 
 machines_begin "$root.web/upper:$root" && in_switch ip addr add 192.0.2.254/24 dev br0 || exit 99

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# cman_tool_pair.sh: the pair of qdisk-setup(7) has the startup wait and outage mode although it
-# sets timings, also after it has grown to three nodes and back. Needs FUSE. Each scenario continues
+# cman_tool_pair.sh: the pair of qdisk-setup(7) has the startup wait and outage mode even with CMAN's
+# explicit timings, also after it has grown to three nodes and back. Needs FUSE. Each scenario continues
 # the previous one.
 # shellcheck source=tests/integration/cluster/cman/cman_tool.inc
 . "$(dirname "$0")/cman_tool.inc"
@@ -18,7 +18,7 @@ file_write() {
 			conf_cluster | sed "/<cman /d; /<quorumd/,\$d
 				s/config_version=\"1\"/config_version=\"$1\"/
 				s|consensus=\"[0-9]*\"|keyfile=\"/etc/corosync/authkey\"|"
-			guide_stanza | sed "s/<quorumd /&${3:-} /"
+			classic_stanza | sed "s/<quorumd /&${3:-} /"
 			echo '</cluster>'
 		} | cluster_conf_install "$n"
 	done

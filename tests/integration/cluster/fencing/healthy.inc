@@ -4,8 +4,8 @@
 # service comparison, with Pacemaker, fence_ipmilan, lagging BMCs, a web server and its client.
 #
 # Environment: KINDS  "add" for the cluster that 'qdisk-tool add-disk' configures, "none" for the same
-#                     cluster without a quorum disk, "conf" for the guide's cluster.conf, or several of
-#                     these; see kinds_choose
+#                     cluster without a quorum disk, "conf" for the guide's cluster.conf, "classic" for
+#                     that file with explicit timings, or several of these; see kinds_choose
 # shellcheck disable=SC2034,SC2046	# variables for the files below, and lists of nodes
 
 # shellcheck source=tests/integration/cluster/fencer.inc

@@ -37,7 +37,7 @@ power_fails() {
 
 delay_shorten() {
 	local n edit="s/<quorumd /&startup_fence_delay='$SHORT_DELAY_S' /"
-	if [ "$kind" = conf ]; then
+	if has_cluster_conf; then
 		for n in 1 2; do node_exec $n sed -i "$edit" /etc/cluster/cluster.conf; done
 	else
 		startup_fence_delay_set ${SHORT_DELAY_S}s
@@ -276,7 +276,7 @@ part_pair() {
 	scenario faster_server_waits_after_a_power_failure
 	has_disk || return 0
 	scenario fencing_by_hand_ends_the_wait
-	[ "$kind" != conf ] || return 0 # with cluster.conf, wait_for_last is off by default
+	! has_cluster_conf || return 0 # with cluster.conf, wait_for_last is off by default
 	scenario fencing_by_hand_does_not_end_the_wait_for_newer_data
 }
 

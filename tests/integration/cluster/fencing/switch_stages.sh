@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # switch_stages.sh: the only switch of a pair fails or returns in stages. Each scenario has its own
 # cluster, in which n1 is master and runs the service. Needs FUSE. healthy.inc describes the clusters;
-# KINDS may name "add" and "conf".
+# KINDS may name "add", "conf" and "classic".
 #
 # Environment: ONLY  a regular expression that selects the scenarios
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
@@ -163,7 +163,7 @@ scenario_reset() { :; }
 run() {
 	[[ $1 =~ ${ONLY:-.} ]] || return 0
 	cluster_replace "$kind" 2 1
-	[ "$kind" = conf ] || gateway_add
+	has_cluster_conf || gateway_add
 	property_set load-threshold 10000% # on a busy machine, Pacemaker would miss its turn
 	lun_do maxhang 900 > /dev/null
 	pacemaker_is_idle

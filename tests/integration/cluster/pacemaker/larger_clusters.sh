@@ -13,7 +13,7 @@ cluster_enter "$@"
 
 # ---- CMAN's last man standing, with "stop" ----
 
-guide_stanza() { echo "$stanza"; }
+classic_stanza() { echo "$stanza"; }
 
 last_man_standing_keeps_its_service() {
 	local n server
@@ -31,7 +31,7 @@ last_man_standing_keeps_its_service() {
 last_man() {	# NODES ATTRIBUTES HEURISTIC
 	stanza="<quorumd label='rig' $2>$3</quorumd>"
 	diag "$stanza"
-	cluster_replace conf "$1" "$1"
+	cluster_replace classic "$1" "$1"
 	scenario last_man_standing_keeps_its_service
 }
 

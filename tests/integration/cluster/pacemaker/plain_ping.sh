@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../fencing/healthy.inc"
 cluster_enter "$@"
 
-guide_stanza() { echo "<quorumd label='rig'><heuristic program='ping -c2 $ROUTER'/></quorumd>"; }
+classic_stanza() { echo "<quorumd label='rig'><heuristic program='ping -c2 $ROUTER'/></quorumd>"; }
 guide_totem() { :; }
 
 all_have_score() {
@@ -48,7 +48,7 @@ node_that_loses_the_router_gives_up_the_service() {
 scenario_reset() { pings_pass; }
 
 trial() {
-	cluster_replace conf "$1" 1
+	cluster_replace classic "$1" 1
 	scenario heuristic_passes
 	scenario common_loss_of_the_router_changes_nothing
 	scenario node_that_loses_the_router_gives_up_the_service
