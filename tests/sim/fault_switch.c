@@ -8,9 +8,8 @@
 
 #include "sim.h"
 
-#define SECOND	       UINT64_C(1000000)
-#define PORT_GROUP(n)  (100 + 2 * (n)->index)
-#define HEURISTIC_TIME (8 * SECOND) /* interval * tko of the guide's heuristic */
+#define SECOND	      UINT64_C(1000000)
+#define PORT_GROUP(n) (100 + 2 * (n)->index)
 
 /* ---- The effects on a machine ---- */
 
@@ -22,12 +21,15 @@ static bool has_carrier(const struct sim_world *w, const struct sim_node *n)
 
 static void heuristic_follows_gateway(const struct sim_world *w, struct sim_node *n, bool answers)
 {
+	/* This is interval * tko of the heuristic in real.c. */
+	const uint64_t down_after = (w->setup.explicit_timings ? 8 : 6) * SECOND;
+
 	if (answers && n->gateway_lost_at) {
 		n->gateway_lost_at = 0;
 		n->score = n->score_max;
 	} else if (!answers && !n->gateway_lost_at) {
 		n->gateway_lost_at = w->now;
-	} else if (!answers && w->now >= n->gateway_lost_at + HEURISTIC_TIME) {
+	} else if (!answers && w->now >= n->gateway_lost_at + down_after) {
 		n->score = 0;
 	}
 }

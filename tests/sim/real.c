@@ -2,36 +2,56 @@
 /* The kind "real": the clusters that the manual tells users to build, with the faults of real hardware.
  *
  * Two to five nodes run Pacemaker. Half of the clusters have the settings that "qdisk-tool add-disk"
- * writes, and half have the cluster.conf of qdisk-setup(7). The production code derives all parameters. */
+ * writes. A quarter have the cluster.conf of qdisk-setup(7), and a quarter have that file with the explicit
+ * timings that users bring from CMAN, and without fence_delay. The production code derives all parameters. */
 #include "sim.h"
 
 /* ---- The cluster ---- */
 
-static void config_write(struct qd_config *c, uint32_t nodes, bool guide)
+enum style { ADD_DISK, GUIDE, CLASSIC };
+
+static enum style style_of(bool has_cluster_conf, uint64_t seed)
 {
-	c->corosync_conf_only = !guide;
+	if (!has_cluster_conf)
+		return ADD_DISK;
+	return seed % 2 ? CLASSIC : GUIDE;
+}
+
+static void config_write(struct qd_config *c, uint32_t nodes, enum style style)
+{
+	const bool cluster_conf = style != ADD_DISK, classic = style == CLASSIC;
+
+	c->corosync_conf_only = !cluster_conf;
 	c->label[0] = 'x';
 	c->fence = QD_FENCE_AUTO;
 	c->tko_up = c->upgrade_wait = c->master_wait = c->path_timeout_ms = QD_UNSET;
-	c->fence_delay_ms = c->startup_fence_delay_ms = c->wait_for_last = QD_UNSET;
+	c->startup_fence_delay_ms = c->wait_for_last = QD_UNSET;
 	c->allow_kill = c->master_wins = c->token_ms = c->expected_votes = QD_UNSET;
 
 	/* The guide's fence methods make outage mode the default of a pair. */
-	c->outage_mode = !guide || nodes == 2;
-	c->interval_ms = guide ? 1000 : QD_UNSET;
-	c->tko = guide ? 10 : QD_UNSET;
-	c->votes = guide ? nodes - 1 : QD_UNSET;
-	c->reboot = guide ? 0 : QD_UNSET;
-	c->heuristic_count = guide;
+	c->outage_mode = !cluster_conf || nodes == 2;
+	c->interval_ms = classic ? 1000 : QD_UNSET;
+	c->tko = classic ? 10 : QD_UNSET;
+	c->fence_delay_ms = style == GUIDE ? 30000 : QD_UNSET;
+	c->votes = cluster_conf ? nodes - 1 : QD_UNSET;
+	c->reboot = cluster_conf ? 0 : QD_UNSET;
+	c->heuristic_count = cluster_conf;
 	c->heuristic[0] = (struct qd_heuristic){ .program = "qdisk-ping",
 						 .score = 1,
-						 .interval_ms = 2000,
-						 .tko = 4,
+						 .interval_ms = classic ? 2000 : QD_UNSET,
+						 .tko = classic ? 4 : QD_UNSET,
 						 .timeout_ms = QD_UNSET };
 }
 
 /* add-disk keeps corosync's default token timeout, which grows with the number of nodes. */
-static struct qd_params params_of(uint32_t nodes, bool guide, uint32_t id)
+static uint32_t token_ms_of(uint32_t nodes, enum style style)
+{
+	if (style == ADD_DISK)
+		return 3000 + 650 * (nodes - 2);
+	return style == GUIDE ? 10000 : 21000;
+}
+
+static struct qd_params params_of(uint32_t nodes, enum style style, uint32_t id)
 {
 	static struct qd_findings found; /* these two are too large for the stack */
 	static struct qd_config c;
@@ -43,12 +63,12 @@ static struct qd_params params_of(uint32_t nodes, bool guide, uint32_t id)
 				  .node_count = nodes,
 				  .device_votes = nodes - 1,
 				  .expected_votes = 2 * nodes - 1,
-				  .token_ms = guide ? 21000 : 3000 + 650 * (nodes - 2) };
+				  .token_ms = token_ms_of(nodes, style) };
 	struct qd_params p;
 
-	config_write(&c, nodes, guide);
-	f.consensus_ms = guide ? qd_cman_consensus_ms(f.token_ms, nodes)
-			       : qd_default_consensus_ms(f.token_ms);
+	config_write(&c, nodes, style);
+	f.consensus_ms = style == CLASSIC ? qd_cman_consensus_ms(f.token_ms, nodes)
+					  : qd_default_consensus_ms(f.token_ms);
 	for (uint32_t i = 0; i < nodes; i++) {
 		f.node[i].node_id = i + 1;
 		f.node[i].votes = 1;
@@ -91,8 +111,8 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 {
 	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };
 	const uint32_t drawn = sizes[sim_rng_range(rng, 0, sizeof(sizes) / sizeof(sizes[0]) - 1)];
-	const bool guide = sim_rng_chance(rng, 500);
-	const struct qd_params p = params_of(nodes ? nodes : drawn, guide, 1);
+	const enum style style = style_of(sim_rng_chance(rng, 500), seed);
+	const struct qd_params p = params_of(nodes ? nodes : drawn, style, 1);
 	struct sim_setup s = {
 		.seed = seed,
 		.kind = SIM_REAL,
@@ -101,9 +121,9 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 		.token_ms = p.token_ms,
 		.consensus_ms = p.consensus_ms,
 		.validated = true,
-		.explicit_timings = guide,
-		.heuristics = guide,
-		.without_cluster_conf = guide ? 0 : UINT32_MAX,
+		.explicit_timings = style == CLASSIC,
+		.heuristics = style != ADD_DISK,
+		.without_cluster_conf = style == ADD_DISK ? UINT32_MAX : 0,
 		.lease_ms = p.lease_ms,
 		.startup_fence_delay_ms = p.startup_fence_delay_ms,
 		.startup = QD_STARTUP_FENCES,
@@ -126,19 +146,21 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 /* Half of the administrators whose devices are slow raise fence_delay, as qdisk(5) advises. */
 void sim_real_begin(struct sim_world *w)
 {
-	const bool guide = !w->setup.without_cluster_conf, serial = sim_rng_chance(&w->plan, 500);
+	const enum style style = style_of(!w->setup.without_cluster_conf, w->setup.seed);
+	const bool serial = sim_rng_chance(&w->plan, 500);
 	const bool heeds = sim_rng_chance(&w->plan, 500);
 	const uint32_t advised_ms =
 		w->setup.fence_max_ms + w->setup.token_ms + w->setup.consensus_ms;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		w->node[i].want = params_of(w->setup.nodes, guide, w->node[i].id);
+		w->node[i].want = params_of(w->setup.nodes, style, w->node[i].id);
 		if (heeds && w->setup.fence_max_ms > w->node[i].want.fence_delay_ms)
 			w->node[i].want.fence_delay_ms = advised_ms;
-		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
-							       .freezes = w->setup.nodes == 2,
-							       .serial = serial,
-							       .uses_fence_qdisk = guide };
+		w->node[i].pacemaker =
+			(struct sim_pacemaker){ .runs = true,
+						.freezes = w->setup.nodes == 2,
+						.serial = serial,
+						.uses_fence_qdisk = style != ADD_DISK };
 		w->node[i].pacemaker.operation_ms =
 			(uint32_t)sim_plan_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
 	}
