@@ -421,7 +421,7 @@ help:
 	@echo '  demo            show a lost disk, a partition and power cuts on three nodes'
 	@echo '                  DEMO=failover shows a web server under Pacemaker instead'
 	@echo '  playground      open a shell with a live pair that you can break'
-	@echo '  bench           compare with two_node, qnetd, sbd and fencing; two hours'
+	@echo '  bench           compare with two_node, qnetd, sbd and fencing; three hours'
 	@echo '                  BENCH=quick compares only failovers, in fifteen minutes'
 	@echo '                  BENCH=cycle measures the cost of a cycle'
 	@echo

@@ -17,7 +17,7 @@
 #	cable      n1's network cable is pulled; n1 still reaches the disks, but not the fence device
 #	pause      n1 is paused for longer and longer, until a node dies or the service restarts; at
 #		   most two rounds
-#	cost       resource use during one idle minute; one round
+#	cost       resource use per idle minute; at most two rounds
 #
 # Environment: BENCH_CELLS     the directory for the results (default build/bench)
 #              BENCH_PEERS     the peers to measure (default: those in $PEERS)
@@ -34,7 +34,7 @@
 . "$RIG_DIR/../../bench/peers.inc"
 export RIG_LIMIT=${RIG_LIMIT:-14400} BENCH_CELLS=${BENCH_CELLS:-$RIG_BUILD/bench}
 read -ra peers <<< "${BENCH_PEERS:-${PEERS[*]}}"
-pacemaker_needed stonith_admin strace
+pacemaker_needed stonith_admin
 if [ -n "${BENCH_PARALLEL:-}" ]; then
 	for peer in "${peers[@]}"; do
 		BENCH_PARALLEL='' BENCH_RIGS=${#peers[@]} BENCH_PEERS=$peer "$0" "$@" &
@@ -51,6 +51,11 @@ commit=$(git -C "$(dirname "$0")" describe --always --dirty 2> /dev/null) || com
 PAUSE_FIRST_MS=2000
 PAUSE_STEP_MS=500
 PAUSE_LAST_MS=15000
+
+# qdiskd runs several checks a minute after its start, and repeats most of them every five minutes. The
+# window begins after the first run, and contains one repetition.
+COST_SETTLE_S=90
+COST_WINDOW_S=300
 
 # --- Cluster setup
 
@@ -144,38 +149,58 @@ unharmed() {
 		node_exec 1 grep -qs marked /run/service.state
 }
 
-# Measure the processes other than corosync and Pacemaker, on the node that does not run the
-# service.
+# Print each result per minute, and once for each node. The "arbiter" is the daemon that a peer adds to
+# a node, with all its children. Corosync is counted too, because an arbiter can make it work harder.
 cell_cost() {
-	local pids before after
+	local n began elapsed_ms
+	[ -n "$RIG_CGROUP" ] || { echo "measuring the cost needs cgroup v2" >&2; return 1; }
 	peer_begins "$1" >&2
-	nap 20
-	pids=$(peer_processes "$1" 2) || pids=
-	before=$(counters 2 "$pids")
-	nap 60
-	after=$(counters 2 "$pids")
-	paste <(echo "$before") <(echo "$after") | awk '{ print $1, ($1 ~ /^(resident|locked)$/) ? $4 : $4 - $2 }'
-	echo "calls $(calls 2 "$pids")"
+
+	nap $COST_SETTLE_S
+	for n in 1 2; do
+		group_make "$n" corosync corosync
+		group_make "$n" arbiter "$(peer_daemon "$1")"
+	done
+	began=$(rig_now)
+	{ counters 1; counters 2; } > "$RIG_ST/before"
+	nap $COST_WINDOW_S
+	elapsed_ms=$(ms_between "$began" "$(rig_now)")
+	{ counters 1; counters 2; } > "$RIG_ST/after"
+
+	# A cluster that has lost a node was not idle.
+	refute grep death "$RIG_ST/events" >&2
+	pacemaker_online 1 2 >&2
+	paste "$RIG_ST/before" "$RIG_ST/after" |
+		awk -v ms="$elapsed_ms" '{ printf "%s %.0f\n", $1, ($4 - $2) * 60000 / ms }'
 }
 
-# counters NODE PIDS: print totals over all threads: CPU time in ms, context switches, and the KB of
-# resident memory, locked memory and disk I/O.
+# group_make NODE GROUP PROGRAM: move the node's processes of that name, and their descendants, into a
+# cgroup of their own. Unlike /proc, a cgroup also counts the CPU time of processes that have ended.
+# If PROGRAM is empty, so is the cgroup. Fail if the program does not run.
+group_make() {
+	local group=$RIG_CGROUP/n$1/$2 pids pid
+	mkdir -p "$group"
+	[ -n "$3" ] || return 0
+	pids=$(pgrep -x "$3" | grep -Fxf "$RIG_CGROUP/n$1/cgroup.procs")
+	while [ -n "$pids" ]; do
+		# A short-lived child may have ended already.
+		for pid in $pids; do echo "$pid" 2> /dev/null > "$group/cgroup.procs" || :; done
+		pids=$(pgrep -P "${pids//$'\n'/,}") || pids=
+	done
+	grep -q . "$group/cgroup.procs"
+}
+
+# counters NODE: print the CPU time in ms of corosync, of the arbiter and of both, the packets that the
+# node has sent, and the arbiter's disk I/O in KB.
 counters() {
-	# shellcheck disable=SC2016	# expanded by the shell on the node
-	node_exec "$1" sh -c 'for p in $1; do cat /proc/$p/task/*/schedstat | sed "s/^/cpu /"
-		cat /proc/$p/task/*/status | grep ctxt; grep -h VmRSS /proc/$p/status; grep Locked /proc/$p/smaps_rollup
-		grep -E "^(read|write)_bytes" /proc/$p/io; done' - "$2" | awk '
-		$1 == "cpu" { cpu += $2 } /ctxt/ { wakes += $2 } /VmRSS/ { rss += $2 } /Locked/ { locked += $2 } /_bytes/ { io += $2 }
-		END { printf "cpu %.1f\nwakes %d\nresident %d\nlocked %d\nio %d\n", cpu / 1e6, wakes, rss, locked, io / 1024 }'
-}
-
-# calls NODE PIDS: print the system calls per minute, extrapolated from 20 s.
-calls() {
-	local pid args=()
-	for pid in $2; do args+=(-p "$pid"); done
-	[ ${#args[@]} != 0 ] || { echo 0; return; }
-	node_exec "$1" timeout -s INT 20 strace -f -q "${args[@]}" -o "$RIG_ST/calls" > /dev/null 2>&1 || :
-	echo $((3 * $(grep -c '^[0-9]* *[a-z0-9_]*(' "$RIG_ST/calls")))
+	local group=$RIG_CGROUP/n$1 pid
+	awk '$1 == "usage_usec" { ms[++n] = $2 / 1000 }
+		END { printf "corosync %.1f\narbiter %.1f\ncpu %.1f\n", ms[1], ms[2], ms[1] + ms[2] }' \
+		"$group/corosync/cpu.stat" "$group/arbiter/cpu.stat"
+	tr : ' ' < "/proc/$(< "$RIG_ST/n$1/pid")/net/dev" | awk '$1 == "eth0" { print "packets", $11 }'
+	while read -r pid; do
+		cat "/proc/$pid/io" 2> /dev/null || :
+	done < "$group/arbiter/cgroup.procs" | awk '/^(read|write)_bytes/ { io += $2 } END { printf "io %d\n", io / 1024 }'
 }
 
 # --- The main loop
@@ -185,7 +210,7 @@ is_due() {
 	[ ! -e "$BENCH_CELLS/$1.$2.$3" ] || return 1
 	case $1 in
 	pause) [ "$3" -le 2 ] ;;
-	cost) [ "$3" = 1 ] && [[ $2 =~ ^(qdisk|qnetd|sbd)$ ]] ;; # the other peers add no process
+	cost) [ "$3" -le 2 ] && [[ ! $2 =~ ^(two_node_delay|fencing)$ ]] ;; # these idle like two_node
 	esac
 }
 

@@ -140,11 +140,12 @@ peer_missing() {
 	return 1
 }
 
-# peer_processes PEER NODE: print the PIDs, in the node's namespace, of the peer's own daemons.
-peer_processes() {
+# peer_daemon PEER: print the process name of the daemon that PEER adds to each node, if there is one.
+# The kernel truncates such names to 15 characters.
+peer_daemon() {
 	case $1 in
-	qdisk) node_exec "$2" pidof qdiskd ;;
-	qnetd) node_exec "$2" pidof corosync-qdevice ;;
-	sbd) node_exec "$2" pidof -x sbd || node_exec "$2" pgrep '^sbd' ;;
+	qdisk* | readme) echo qdiskd ;;
+	qnetd) echo corosync-qdevic ;;
+	sbd) echo sbd ;;
 	esac
 }

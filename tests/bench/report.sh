@@ -4,9 +4,11 @@
 #
 #	report.sh CELLS DIRECTORY	read CELLS; write report.md and its plots to DIRECTORY
 #
-# The report shows only what CELLS contains, and says how it was measured. Its first two code blocks
-# are a table for qdisk-overview(7) and a text plot for README. tests/lint/bench_report.sh checks that
-# those copies match.
+# The report has two parts, the failovers and the cost of an idle minute, and each says how it was
+# measured. If CELLS has no results for one part, that part of an existing report is kept.
+#
+# The first two code blocks of the report are a table for qdisk-overview(7) and a text plot for README.
+# tests/lint/bench_report.sh checks that those copies match.
 set -eu
 export LC_ALL=C
 cells=$1
@@ -19,6 +21,8 @@ declare -A LABEL=(
 	[qdisk]="quorum disk" [qdisk_short_token]="disk, token=1500" [two_node]="two_node, no delay"
 	[two_node_delay]="two_node, 5 s delay" [qnetd]="qdevice+qnetd" [sbd]=sbd [fencing]="fencing alone"
 )
+FAILOVERS='power|fast|cable|pause'
+COST_HEADING='## The cost of an idle minute'
 
 # --- The results
 
@@ -65,16 +69,18 @@ pause() {
 
 rounds_span() {
 	local peer
-	for peer in $(measured '.*'); do rounds "$1" "$peer"; done | sort -n | span
+	for peer in $(measured "$FAILOVERS"); do rounds "$1" "$peer"; done | sort -n | span
 }
 
+software() { echo "$(corosync -v | sed -n "s/.*version '\([0-9.]*\)'.*/corosync \1/p") and $(pacemakerd --version | head -n 1)"; }
+machine() { echo "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1), Linux $(uname -r | cut -d - -f 1)"; }
+
+# circumstances CELL: print how these cells were measured.
 circumstances() {
 	local failed
-	echo "Commit $(values '.*' '.*' commit | uniq | xargs), measured on $(values '.*' '.*' date | span)."
-	echo "Clusters running at once: $(values '.*' '.*' rigs | span). Load average: $(values '.*' '.*' load | span) on $(nproc) CPUs."
-	[ -z "$(measured pause)" ] || echo "The pauses rose in steps of $(values pause '.*' step | seconds | span) s."
-	[ -z "$(values '.*' '.*' stranded)" ] || echo "* Without the rounds in which the service did not move within a minute."
-	failed=$(find "$cells" -name 'log-*' | wc -l)
+	echo "Commit $(values "$1" '.*' commit | uniq | xargs), measured on $(values "$1" '.*' date | span)."
+	echo "Clusters running at once: $(values "$1" '.*' rigs | span). Load average: $(values "$1" '.*' load | span) on $(nproc) CPUs."
+	failed=$(find "$cells" -name 'log-*' | grep -cE "/log-($1)-[^/]*$") || :
 	[ "$failed" = 0 ] || echo "Measurements that did not complete, and are not included: $failed."
 }
 
@@ -84,14 +90,16 @@ summary() {
 	{
 		printf "$format" "" "power cut," "power cut," "cable," tolerated
 		printf "$format" "" "8 s device" "0.2 s device" "0.2 s device" pause
-		for peer in $(measured 'power|fast|cable|pause'); do
+		for peer in $(measured "$FAILOVERS"); do
 			printf "$format" "${LABEL[$peer]}" "$(failover_time power "$peer")" "$(failover_time fast "$peer")" \
 				"$(failover_time cable "$peer")" "$(pause "$peer")"
 		done
 		printf "$format" rounds "$(rounds_span power)" "$(rounds_span fast)" "$(rounds_span cable)" "$(rounds_span pause)"
 	}
 	echo
-	circumstances
+	circumstances "$FAILOVERS"
+	[ -z "$(measured pause)" ] || echo "The pauses rose in steps of $(values pause '.*' step | seconds | span) s."
+	[ -z "$(values '.*' '.*' stranded)" ] || echo "* Without the rounds in which the service did not move within a minute."
 }
 
 # bars CELL: print a text bar chart, with one character per second.
@@ -173,32 +181,20 @@ both_quorate() {
 	echo
 }
 
-cost() {
-	local peer name line
-	printf '## The cost of an idle minute\n\n'
-	[ -n "$(measured cost)" ] || { echo 'Not measured.'; return; }
-	printf 'This is what one node uses in addition to corosync and Pacemaker, in one round.\n\n'
-	header "" "CPU time, ms" Wake-ups "System calls" "Disk I/O, KB" "Resident memory, KB" "Locked memory, KB"
-	for peer in $(measured cost); do
-		line=("${LABEL[$peer]}")
-		for name in cpu wakes calls io resident locked; do line+=("$(values cost "$peer" $name)"); done
-		row "${line[@]}"
-	done
-}
-
 omissions() {
 	local peer missing=
-	for peer in "${PEERS[@]}"; do [ "$(rounds '.*' "$peer")" != 0 ] || missing+="${missing:+; }${LABEL[$peer]}"; done
+	for peer in "${PEERS[@]}"; do [ "$(rounds "$FAILOVERS" "$peer")" != 0 ] || missing+="${missing:+; }${LABEL[$peer]}"; done
 	[ -z "$missing" ] || echo "Not measured in this run: $missing."
 }
 
 block() { echo '```'; cat; echo '```'; }
 
-cat > "$to/report.md" << END
+failovers() {
+	cat << END
 # The quorum disk compared with other protections against split brain
 
-Two nodes run real $(corosync -v | sed -n "s/.*version '\([0-9.]*\)'.*/corosync \1/p") and $(pacemakerd --version | head -n 1) in namespaces of one machine
-($(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1), Linux $(uname -r | cut -d - -f 1)). The token is 3000 ms unless a row names another. Every fault hits n1, which
+Two nodes run real $(software) in namespaces of one machine
+($(machine)). The token is 3000 ms unless a row names another. Every fault hits n1, which
 runs the service and is Pacemaker's DC and the quorum disk's master. tests/bench/bench.sh and peers.inc
 define each measurement, and \`make bench\` repeats it.
 $(omissions)
@@ -228,8 +224,71 @@ $(
 	failover fast "Power cut, with a fence device that takes 0.2 s"
 	failover cable "Pulled cable, with a fence device that takes 0.2 s"
 	both_quorate
-	cost
 )
+END
+}
+
+# --- The cost
+
+# cost_median PEER NAME: print the median over both nodes and all rounds, as a whole number.
+cost_median() { values cost "$1" "$2" | median | awk '{ printf "%.0f\n", $1 }'; }
+
+# cost_spread PEER NAME: print that median and the range.
+cost_spread() { echo "$(cost_median "$@") ($(values cost "$@" | span))"; }
+
+# cost_added PEER NAME: print the difference from the median of two_node.
+cost_added() {
+	awk -v own="$(cost_median "$@")" -v base="$(cost_median two_node "$2")" \
+		'BEGIN { if (base != "") printf "%+d\n", own - base; else print "-" }'
+}
+
+cost_table() {
+	local peer
+	header "" Rounds "Corosync, ms" "Arbiter, ms" "Both, ms" "Against two_node, no delay" \
+		"Packets sent" "Against two_node, no delay" "Disk I/O of the arbiter, KB"
+	for peer in $(measured cost); do
+		row "${LABEL[$peer]}" "$(rounds cost "$peer")" "$(cost_median "$peer" corosync)" "$(cost_median "$peer" arbiter)" \
+			"$(cost_spread "$peer" cpu)" "$(cost_added "$peer" cpu)" \
+			"$(cost_spread "$peer" packets)" "$(cost_added "$peer" packets)" "$(cost_median "$peer" io)"
+	done
+}
+
+cost() {
+	printf '%s\n\n' "$COST_HEADING"
+	[ -n "$(measured cost)" ] || { echo 'Not measured.'; return; }
+	cat << END
+The table gives the CPU time, packets and disk I/O of one node per minute, as the median over both nodes
+and all rounds, with the range in parentheses. Each round measures five minutes without faults.
+
+The arbiter is qdiskd, corosync-qdevice or sbd, with all its child processes. Corosync is counted too,
+because qdiskd's periodic test message keeps the token circulating. Pacemaker and the qnetd server are not
+counted. sbd runs with verbose logging.
+
+$(cost_table)
+
+CPU time depends on the machine and its load, so compare the rows with each other. The load average
+includes any other work on the machine.
+
+Measured with $(software) ($(machine)).
+$(circumstances cost)
+END
+}
+
+# --- The report
+
+# part FUNCTION CELL LINES: print the part of the report that FUNCTION makes from these cells. If they have
+# no results, print the part from the existing report instead. LINES is the sed script that selects it.
+part() {
+	if [ -z "$(measured "$2")" ] && [ -e "$to/report.md" ]; then sed -n "$3" "$to/report.md"; else "$1"; fi
+}
+
+failovers_text=$(part failovers "$FAILOVERS" "/^$COST_HEADING/q; p")
+cost_text=$(part cost cost "/^$COST_HEADING/,/^## / { /^## Why/!p }")
+
+cat > "$to/report.md" << END
+$failovers_text
+
+$cost_text
 
 ## Why the service can start up to two seconds after the fencing
 
