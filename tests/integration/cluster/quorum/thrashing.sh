@@ -6,12 +6,18 @@
 . "$(dirname "$0")/../fencing/healthy.inc"
 cluster_enter "$@"
 
+is_dropped() { membership_first 2 "$since" 2 > /dev/null; }
+
+# A dropped node stays frozen. It would otherwise rejoin while its BMC is about to cut the power, and could
+# fail before the first echo of that membership; see qdisk-protocol(7), "Undelivered votes".
+thaw_unless_dropped() { is_dropped || checked_thaw "$1"; }
+
 # Corosync may tolerate such pauses for a long time, so they grow until it drops the node.
 healthy_peer_takes_over_without_losing_quorum() {
 	local pause
 	for pause in 4 4 4 4 4 4 5 5 6 7 8 15; do
-		! has_died 1 || break
-		lasting $pause node_freeze checked_thaw 1
+		if has_died 1 || is_dropped; then break; fi
+		lasting $pause node_freeze thaw_unless_dropped 1
 		nap 1
 	done
 	await 120 served_by 2
