@@ -216,6 +216,9 @@ slow_device_without_ping_gets_a_request_only_after_it_has_answered() {
 	[ -z "${RIG_LONG:-}" ] || steadily 70 node_blocked 1 1
 	switchings_are ""
 	rm "$RIG_ST/refuses.pdu2"
+
+	# Pacemaker logs in twice for each probe, and an answer that comes too late costs n1 its round.
+	await $((6 * TAKEOVER_S)) node_quorate 1 1
 	takes_over 1
 	switchings_are "pdu2 reboot"
 	quorum_follows_fencing 1 2
