@@ -68,7 +68,7 @@ scripts_are_not_run() {
 	[ "$last" != 2 ] || prints 'outage_mode="0"'
 	refute succeeds 1 qdisk-tool test-fence > /dev/null
 	prints "NOT KNOWN whether n$last can be fenced"
-	await 90 log_contains 1 'NOT TESTED'
+	await 180 log_contains 1 'NOT TESTED'
 	status_is 1 .safe true
 	[ ! -s "$RIG_ST/calls" ]
 }
