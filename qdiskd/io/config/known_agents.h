@@ -35,6 +35,8 @@ enum agent_trait {
 	AGENT_CANNOT_RACE = 1 << 12,
 	/* Unless it has the parameter "key", it runs corosync-cmapctl. */
 	AGENT_ASKS_COROSYNC = 1 << 13,
+	/* method=cycle is its normal way to work, and no shortcut that skips the wait for "off". */
+	AGENT_CYCLES_BY_DESIGN = 1 << 14,
 	/* It only cuts the node off from storage, in either of these ways. */
 	AGENT_FENCES_STORAGE = AGENT_USES_KEYS | AGENT_DISABLES_PORT,
 };

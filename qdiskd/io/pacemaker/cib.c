@@ -493,6 +493,8 @@ static void parameters_read(const struct clusterconf_element *e, struct cib_devi
 	device->isolates |= may_be(e, "provides", "unfencing") ||
 			    may_differ(e, "network_fencing network-fencing", FALSE_WORDS);
 	device->delayed |= longest_ms(e, CIB_DEVICE_DELAYS) > 0;
+	device->cycles |= may_be(e, "method", "cycle") &&
+			  !agent_has_trait(device->agent, AGENT_CYCLES_BY_DESIGN);
 	device->aptpl |= value_below(e, "aptpl") != NULL;
 	device->status_timeout_ms =
 		MAX(device->status_timeout_ms, longest_ms(e, "pcmk_status_timeout"));

@@ -175,6 +175,14 @@ static void protected_delays_print(const struct cib *cib)
 	}
 }
 
+static void cycling_devices_print(const struct cib *cib)
+{
+	for (uint32_t i = 0; i < cib->device_count; i++) {
+		if (cib->device[i].cycles)
+			puts(cib->device[i].id);
+	}
+}
+
 static void saved_durations_print(const struct cib_delay *d)
 {
 	const char *rest = d->saved;
@@ -201,6 +209,8 @@ int helper_cib_list(char **args)
 		protected_delays_print(cib);
 	else if (strcmp(list, "protected-devices") == 0)
 		cib_protected_devices_visit(cib, line_print);
+	else if (strcmp(list, "cycling-devices") == 0)
+		cycling_devices_print(cib);
 	else if (strcmp(list, "saved-durations") == 0)
 		cib_delays_visit(cib, saved_durations_print);
 	else if (strcmp(list, "replaceable-policy") == 0)

@@ -10,6 +10,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "io/config/config.h"
+#include "io/config/cycling.h"
 #include "io/disk/discover.h"
 #include "io/disk/kind.h"
 
@@ -44,6 +46,26 @@ static int xpath(char **args)
 	xmlXPathFreeObject(result);
 	xmlXPathFreeContext(context);
 	xmlFreeDoc(doc);
+	return 0;
+}
+
+/* ---- cluster.conf ---- */
+
+static void name_print(void *arg, const char *name)
+{
+	(void)arg;
+	puts(name);
+}
+
+/* FILE: print the names of the fence devices that reboot with method=cycle, one per line. */
+static int cycling_devices_print(char **args)
+{
+	static struct qd_config config; /* large */
+	char error[CONFIG_ERROR_LEN];
+
+	if (config_load(args[0], &config, error, sizeof(error)) != 0)
+		helper_fail("%s", error);
+	cycling_devices_visit(&config, name_print, NULL);
 	return 0;
 }
 
@@ -151,6 +173,7 @@ static const struct {
 	{ "device-counted", helper_device_counted, 0, INT_MAX },
 	{ "device-absent", helper_device_absent, 0, 0 },
 	{ "xpath", xpath, 2, 2 },
+	{ "cycling-devices", cycling_devices_print, 1, 1 },
 	{ "power-fencing", helper_power_fencing, 2, INT_MAX },
 	{ "cib-has", helper_cib_has, 2, 2 },
 	{ "cib-list", helper_cib_list, 2, 3 },

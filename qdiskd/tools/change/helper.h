@@ -92,6 +92,7 @@ int helper_cib_has(char **args);
  *   unrestored-delays   the same, for the saved delays of devices that are no longer editable
  *   protected-delays    the devices that keep a delay, because an edit may restart services
  *   protected-devices   the devices that can race, and get no delay for the same reason
+ *   cycling-devices     the devices that reboot with method=cycle
  *   saved-durations     each duration in the delays that add-disk has saved
  *   replaceable-policy  the no-quorum-policy, if add-disk may replace it
  *   undelayed-devices   the devices that need a delay for two_node; fails if none is editable

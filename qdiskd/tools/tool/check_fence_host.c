@@ -5,6 +5,7 @@
  */
 #include "cmd_check.h"
 #include "io/config/agent_args.h"
+#include "io/config/cycling.h"
 #include "io/config/known_agents.h"
 #include "io/system/file.h"
 
@@ -83,12 +84,33 @@ static bool has_volatile_scsi_keys(const struct qd_config *c, const struct cib *
 	return false;
 }
 
+static void cycling_device_report(void *report, const char *name)
+{
+	check_add_finding(
+		report, QD_SEV_WARNING, "method-cycle", "set method=onoff for that device",
+		"fence device %.64s has method=cycle, so it may report a reboot while the "
+		"node still runs; a service could then run twice, mainly with "
+		"no-quorum-policy=stop or without the quorum disk",
+		name);
+}
+
+static void cycling_devices_check(const struct qd_config *c, const struct cib *cib,
+				  struct check_report *report)
+{
+	cycling_devices_visit(c, cycling_device_report, report);
+	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
+		if (cib->device[i].cycles)
+			cycling_device_report(report, cib->device[i].id);
+	}
+}
+
 void tool_check_fence_host(const struct qd_config *c, const struct cib *cib,
 			   struct check_report *report)
 {
 	bool uses_bmc = uses_agent(
 		c, cib, "ipmilan idrac ilo ilo2 ilo3 ilo4 ilo5 ilo_moonshot imm redfish");
 
+	cycling_devices_check(c, cib, report);
 	if (uses_bmc && tool_check_file_contains("/etc/systemd/logind.conf", "[Login]") &&
 	    !tool_check_file_contains("/etc/systemd/logind.conf{,.d/*.conf}",
 				      "\nHandlePowerKey=ignore"))

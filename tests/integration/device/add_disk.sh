@@ -134,6 +134,18 @@ cib_value_rejected() {
 	refuses "$3" add --yes && output_has 'nothing was changed' && nothing_run
 }
 
+# The command fails later, because it cannot query votequorum.
+method_cycle_is_named() {
+	cluster_runs pcs
+	cat > "$tmp/bin/cibadmin" <<-END
+		#!/bin/sh
+		echo '<cib><configuration><resources><primitive id="bmc" class="stonith" type="fence_ipmilan">
+		<instance_attributes id="a"><nvpair id="b" name="method" value="cycle"/></instance_attributes>
+		</primitive></resources></configuration></cib>'
+	END
+	refuses 'the fence device bmc has method=cycle' add --show && nothing_run
+}
+
 busy_pacemaker_is_not_stopped() {
 	cluster_runs pcs
 	printf '#!/bin/sh\nexit 75\n' > "$tmp/bin/cibadmin"
@@ -170,7 +182,7 @@ reason_comes_only_from_root() {
 	[ "$(printf 'reason\n0\n' | node 1 unshare -m sh -c 'mount -t tmpfs none /run; exec qdisk-change-node')" = real ]
 }
 
-plan 17
+plan 18
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -187,6 +199,7 @@ check node_name_from_corosync_is_no_path cmap_value_rejected nodelist.node.1.nam
 check config_version_is_not_evaluated version_rejected
 check id_from_the_cib_is_no_xpath_expression cib_value_rejected "a' or 'b" 5 'a resource in the CIB has an invalid ID'
 check delay_from_the_cib_is_one_line cib_value_rejected pdu '5&#10;x' 'a fence delay has a control character'
+check add_names_a_device_with_method_cycle method_cycle_is_named
 check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
 check busy_corosync_hides_no_node busy_corosync_hides_no_node
 check leaving_node_is_one_that_was_validated leaving_node_is_a_known_one

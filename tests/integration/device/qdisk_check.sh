@@ -332,6 +332,20 @@ volatile_keys() {
 		finds 0 scsi-aptpl || return 1
 	sed -i 's|passwd=|aptpl="1" &|' "$tmp/conf" && finds 0
 }
+# Both nodes use the device, which is named once.
+method_cycle() {
+	local agent=fence_bmc2 rc
+	sed 's|<parameters>|&<parameter name="method"/><parameter name="action"/>|' "$tmp/power.xml" > "$tmp/bmc2.xml"
+	agent_make bmc2 "cat '$tmp/bmc2.xml'"
+	label_lun && conf "$dev" && sed -i 's|passwd=|method="onoff" &|' "$tmp/conf" && finds 0 &&
+		sed -i 's|onoff|Cycle|' "$tmp/conf" && finds 0 method-cycle && [ "$(jq .warnings "$tmp/out")" = 1 ] &&
+		[ "$("$BUILD/qdisk-setup-helper" cycling-devices "$tmp/conf")" = d ] &&
+		sed -i 's|<device name="d"|& action="off"|' "$tmp/conf" && checked 0 -c "$tmp/conf" && ! grep cycle "$tmp/out" &&
+		cib_with fence_bmc2 method=cycle && checked 0 --json -c "$tmp/conf" && says 'fence device f1 has method=cycle'
+	rc=$?
+	rm -f "$tmp/cib"
+	return $rc
+}
 # The fence devices are in the CIB and not in a cluster.conf.
 bmc_in_cib_is_noticed() {
 	cib_with fence_ipmilan ip=192.0.2.11 pcmk_host_list=n1
@@ -615,7 +629,7 @@ with_daemon() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 61
+plan 62
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -644,6 +658,7 @@ check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method
 check check_requires_fabric_agent_to_unfence_and_exclude_quorum_disk storage
 check fence_scsi_without_aptpl_is_a_warning volatile_keys
+check method_cycle_is_a_warning method_cycle
 check check_reports_host_settings_that_break_fencing host_settings
 check check_fails_for_fence_method_that_only_powers_on only_turns_on
 check check_warns_of_two_nodes_with_the_same_plug device_warns 'port="1"' 'notice: .*the same plug'

@@ -166,6 +166,14 @@ TEST(delay_is_recognized_unless_it_is_zero)
 	assert_true(device_of(BMC(NVPAIR("pcmk_delay_base", "n1:0;n2:5")))->delayed);
 }
 
+TEST(method_cycle_is_recognized_unless_the_agent_is_made_for_it)
+{
+	assert_true(device_of(BMC(NVPAIR("method", "Cycle")))->cycles);
+	assert_true(device_of(TEMPLATE(NVPAIR("method", "cycle")) FROM_TEMPLATE(""))->cycles);
+	assert_false(device_of(BMC(NVPAIR("method", "onoff")))->cycles);
+	assert_false(device_of(PRIMITIVE("fence_sbd", SET(NVPAIR("method", "cycle"))))->cycles);
+}
+
 #define POLICY(value) NVPAIR("no-quorum-policy", value)
 
 static enum cib_policy policy_of(const char *options)
