@@ -8,19 +8,35 @@
 #include <unistd.h>
 
 #include "io/config/config.h"
+#include "io/config/corosync_syntax.h"
 #include "daemon/status/client.h"
 #include "daemon/status/server.h"
 
 /* ---- The check ---- */
 
-/* Return true if the first line with this key is the same in both texts, or missing in both. */
-static bool same_line(const char *before, const char *after, const char *key)
-{
-	const char *a = strstr(before, key), *b = strstr(after, key);
+#define PORT_KEY "totem.interface.mcastport"
 
-	if (!a || !b)
-		return a == b;
-	return strncmp(a, b, strcspn(a, "\n") + 1) == 0;
+/*
+ * Copy the value of a key in the text of a corosync.conf, or "" if it has none. The last value
+ * counts, but each link has a port, and that of the first link is wanted.
+ */
+static void value_of(const char *text, const char *key, char ret_value[QD_PATH_LEN])
+{
+	struct corosync_parser parser = { 0 };
+	char line[2 * QD_PATH_LEN];
+
+	ret_value[0] = '\0';
+	for (size_t length; *text; text += length + (text[length] == '\n')) {
+		length = strcspn(text, "\n");
+		(void)snprintf(line, sizeof(line), "%.*s", (int)length, text);
+		if (corosync_parse_line(&parser, line))
+			return; /* corosync cannot have loaded the rest */
+		if (parser.kind != COROSYNC_LINE_VALUE || strcmp(parser.key, key) != 0)
+			continue;
+		(void)snprintf(ret_value, QD_PATH_LEN, "%s", parser.value);
+		if (strcmp(key, PORT_KEY) == 0)
+			return;
+	}
 }
 
 /*
@@ -29,14 +45,19 @@ static bool same_line(const char *before, const char *after, const char *key)
  */
 static bool corosync_can_reload(const struct cman_tool_conf *conf)
 {
-	static const char *const keys[] = { "\tcluster_name", "\ttransport",	 "\tmcastport",
-					    "\tnetmtu",	      "\tcrypto_cipher", "\tkeyfile" };
+	static const char *const keys[] = {
+		"totem.cluster_name", "totem.transport",     PORT_KEY,
+		"totem.netmtu",	      "totem.crypto_cipher", "totem.keyfile"
+	};
+	char before[QD_PATH_LEN], after[QD_PATH_LEN];
 
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
-		if (!same_line(conf->previous, conf->corosync.text, keys[i]))
+		value_of(conf->previous, keys[i], before);
+		value_of(conf->corosync.text, keys[i], after);
+		if (strcmp(before, after) != 0)
 			return cman_tool_refuse(
 				"Not reloading, a running cluster cannot change %s; let all nodes leave, and then join again",
-				keys[i] + 1);
+				strrchr(keys[i], '.') + 1);
 	}
 	return true;
 }

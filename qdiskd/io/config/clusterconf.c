@@ -423,7 +423,8 @@ static int fd_parse(struct clusterconf *cc, int fd, struct qd_config *ret)
 		return (int)size;
 	if (strcmp(cc->file, CONFIG_COROSYNC) == 0) {
 		bytes[size] = '\0';
-		if (!corosync_file_parse(cc, bytes))
+		if ((size && !check_bytes(cc, bytes, (size_t)size)) ||
+		    !corosync_file_parse(cc, bytes))
 			return -EINVAL;
 	} else {
 		clusterconf_init(&config, cc->file);

@@ -12,30 +12,40 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
-#include "corosync_line.h"
+#include "corosync_syntax.h"
 #include "internal.h"
 
-#define KEY_LEN	    256
 #define KEYS_MAX    256u
 #define QDISK	    "quorum.device.qdisk."
 #define VOTES	    "quorum.device.votes"
 #define HEURISTICS  "quorum.device.heuristics."
 #define LOGGING	    "logging."
 #define SUBSYS	    "logging.logger_subsys."
+#define DAEMON	    LOGGING "logging_daemon."
 #define OUR_LOGGING SUBSYS "QDISKD."
 
 struct pair {
-	char key[KEY_LEN];
+	char key[COROSYNC_KEY_LEN];
 	const char *value;
-	uint32_t line;
+	uint32_t order; /* of several pairs with one key, the one with the highest order counts */
+};
+
+/* A logger_subsys or logging_daemon section. Its keys are named after values within it. */
+struct logger {
+	const char *prefix; /* SUBSYS or DAEMON while such a section is open; otherwise NULL */
+	const char *name, *subsys; /* the values of those keys, or NULL */
+	uint32_t first;		   /* index of the section's first pair */
 };
 
 struct reading {
 	struct clusterconf *cc;
-	char section[KEY_LEN]; /* key prefix of the current section, such as "quorum.device." */
-	const char *cluster;
-	uint32_t line, count;
+	struct corosync_parser parser;
+	struct logger logger;
+	const char *cluster, *model;
+	char stray[CLUSTERCONF_ERROR_LEN]; /* the error for the first stray key or section, or "" */
+	uint32_t count;
 	struct pair pair[KEYS_MAX];
 	unsigned attribute_count, element_count;
 	struct clusterconf_attribute attribute[KEYS_MAX + 8];
@@ -52,36 +62,15 @@ static const char *after_prefix(const char *key, const char *prefix)
 
 /* ---- The file ---- */
 
-/* Strip leading and trailing white space, in place. */
-static char *trim(char *text)
+/* Return true if the key is in a logging section that is meant for qdiskd, but misnamed. */
+static bool is_misnamed_logging(const char *key)
 {
-	size_t size;
+	static const char subsys[] = OUR_LOGGING, daemon[] = DAEMON "qdiskd.";
 
-	text += strspn(text, " \t\r");
-	for (size = strlen(text); size && strchr(" \t\r", text[size - 1]);)
-		text[--size] = '\0';
-	return text;
-}
-
-struct corosync_line corosync_line_parse(char *text)
-{
-	char *line = trim(text), *brace = strchr(line, '{'), *colon = strchr(line, ':');
-
-	if (line[0] == '#')
-		return (struct corosync_line){ .kind = COROSYNC_LINE_OTHER,
-					       .comment = trim(line + 1) };
-	if (brace) {
-		*brace = '\0';
-		return (struct corosync_line){ .kind = COROSYNC_LINE_BEGIN, .name = trim(line) };
-	}
-	if (line[0] == '}')
-		return (struct corosync_line){ .kind = COROSYNC_LINE_END };
-	if (!colon)
-		return (struct corosync_line){ .kind = COROSYNC_LINE_OTHER };
-	*colon = '\0';
-	return (struct corosync_line){ .kind = COROSYNC_LINE_VALUE,
-				       .name = trim(line),
-				       .value = trim(colon + 1) };
+	if (after_prefix(key, OUR_LOGGING))
+		return false;
+	return strncasecmp(key, subsys, strlen(subsys)) == 0 ||
+	       strncasecmp(key, daemon, strlen(daemon)) == 0;
 }
 
 /* Return true if qdisk uses this key of corosync.conf. */
@@ -89,102 +78,139 @@ static bool key_is_used(const char *key)
 {
 	if (strcmp(key, VOTES) == 0 || after_prefix(key, QDISK) || after_prefix(key, HEURISTICS))
 		return true;
-	if (!after_prefix(key, LOGGING))
-		return false;
+	if (after_prefix(key, OUR_LOGGING) || is_misnamed_logging(key))
+		return true;
 
 	/* The general logging keys apply to qdiskd, but those of other subsystems do not. */
-	return !after_prefix(key, SUBSYS) || after_prefix(key, OUR_LOGGING);
+	return after_prefix(key, LOGGING) && !after_prefix(key, SUBSYS) &&
+	       !after_prefix(key, DAEMON);
 }
 
-/* Record a key and its value if qdisk uses the key. Returns false if the file was rejected. */
-static bool pair_record(struct reading *r, const char *name, const char *value)
+/* Record the current line's key and value. Returns false if the file was rejected. */
+static bool pair_record(struct reading *r)
 {
+	const struct corosync_parser *line = &r->parser;
 	struct pair *p = &r->pair[r->count];
-	char key[KEY_LEN];
 
-	if (snprintf(key, sizeof(key), "%s%s", r->section, name) >= (int)sizeof(key))
-		return true; /* too long for any valid corosync key */
-	if (strcmp(key, "totem.cluster_name") == 0)
-		r->cluster = value;
-	if (!key_is_used(key))
-		return true;
 	if (r->count == KEYS_MAX)
 		return clusterconf_reject(
-			r->cc, r->line,
+			r->cc, line->line,
 			"%s exceeds the limit of %u quorum disk and logging keys; remove "
 			"some keys",
-			key, KEYS_MAX);
-	memcpy(p->key, key, sizeof(key));
-	p->value = value;
-	p->line = r->line;
+			line->key, KEYS_MAX);
+	memcpy(p->key, line->key, sizeof(p->key));
+	p->value = line->value;
+	p->order = line->line;
 	r->count++;
 	return true;
 }
 
-/*
- * Find the name of a logger_subsys section by looking ahead. cmap keys include that name, but the
- * "subsys:" line can be anywhere in the section.
- */
-static void subsys_name(const char *rest, char ret_name[32])
+static bool value_take(struct reading *r)
 {
-	char text[KEY_LEN];
+	const char *key = r->parser.key, *value = r->parser.value;
+	const char *in_logger = r->logger.prefix ? after_prefix(key, r->logger.prefix) : NULL;
 
-	(void)snprintf(ret_name, 32, "none");
-	for (size_t length; *rest; rest += length + (rest[length] == '\n')) {
-		struct corosync_line line;
+	if (strcmp(key, "totem.cluster_name") == 0)
+		r->cluster = value;
+	else if (strcmp(key, "quorum.device.model") == 0)
+		r->model = value;
+	else if (in_logger && strcmp(in_logger, "subsys") == 0)
+		r->logger.subsys = value;
+	else if (in_logger && strcmp(key, DAEMON "name") == 0)
+		r->logger.name = value;
+	else if (in_logger || key_is_used(key))
+		return pair_record(r);
+	return true;
+}
 
-		length = strcspn(rest, "\n");
-		(void)snprintf(text, sizeof(text), "%.*s", (int)length, rest);
-		line = corosync_line_parse(text);
-		if (line.kind == COROSYNC_LINE_BEGIN || line.kind == COROSYNC_LINE_END)
-			return;
-		if (line.kind == COROSYNC_LINE_VALUE && strcmp(line.name, "subsys") == 0) {
-			(void)snprintf(ret_name, 32, "%s", line.value);
-			return;
-		}
+static void logger_begin(struct reading *r)
+{
+	if (strcmp(r->parser.key, LOGGING "logger_subsys") == 0)
+		r->logger =
+			(struct logger){ .prefix = SUBSYS, .name = "corosync", .first = r->count };
+	else if (strcmp(r->parser.key, LOGGING "logging_daemon") == 0)
+		r->logger = (struct logger){ .prefix = DAEMON, .first = r->count };
+}
+
+/* Return true if the current line closes the logger's section. */
+static bool logger_is_at_end(const struct reading *r)
+{
+	const char *rest = r->logger.prefix ? after_prefix(r->logger.prefix, r->parser.key) : NULL;
+
+	return rest && strcmp(rest, ".") == 0;
+}
+
+/* Give a pair of the logger's section the key that corosync gives it. */
+static void logger_rename(const struct logger *l, struct pair *p)
+{
+	char key[COROSYNC_KEY_LEN] = "";
+
+	if (strcmp(l->name, "corosync") != 0)
+		qd_text_add(key, sizeof(key), DAEMON "%s.", l->name);
+	else
+		qd_text_add(key, sizeof(key), "%s", l->subsys ? SUBSYS : LOGGING);
+	if (l->subsys)
+		qd_text_add(key, sizeof(key), "%s.", l->subsys);
+	qd_text_add(key, sizeof(key), "%s", p->key + strlen(l->prefix));
+	memcpy(p->key, key, sizeof(key));
+}
+
+/* Keep the section's keys that qdisk uses. Only here does the first of repeated keys count. */
+static bool logger_end(struct reading *r)
+{
+	const struct logger l = r->logger;
+	const uint32_t end = r->count;
+
+	if (!l.name || (!l.subsys && strcmp(l.prefix, SUBSYS) == 0))
+		return clusterconf_reject(r->cc, r->parser.line,
+					  "the section %s needs a key \"%s\"", r->parser.key,
+					  l.name ? "subsys" : "name");
+	r->logger.prefix = NULL;
+	r->count = l.first;
+	for (uint32_t i = l.first; i < end; i++) {
+		struct pair p = r->pair[i];
+
+		logger_rename(&l, &p);
+		p.order = r->parser.line - (i - l.first);
+		if (key_is_used(p.key))
+			r->pair[r->count++] = p;
 	}
+	return true;
 }
 
-static void section_begin(struct reading *r, const char *name, const char *rest)
+static bool line_take(struct reading *r, char *text)
 {
-	size_t used = strlen(r->section);
-	char subsys[32];
+	const char *error = corosync_parse_line(&r->parser, text);
 
-	(void)snprintf(r->section + used, sizeof(r->section) - used, "%s.", name);
-	if (strcmp(r->section, SUBSYS) != 0)
-		return;
-	subsys_name(rest, subsys);
-	(void)snprintf(r->section, sizeof(r->section), SUBSYS "%s.", subsys);
-}
-
-static void section_end(struct reading *r)
-{
-	char *dot;
-
-	if (after_prefix(r->section, SUBSYS))
-		r->section[sizeof(SUBSYS) - 1] = '\0';
-	if (r->section[0])
-		r->section[strlen(r->section) - 1] = '\0';
-	dot = strrchr(r->section, '.');
-	r->section[dot ? dot + 1 - r->section : 0] = '\0';
+	if (error)
+		return clusterconf_reject(r->cc, r->parser.line, "%s", error);
+	if (!r->stray[0])
+		(void)clusterconf_corosync_stray(&r->parser, r->stray, sizeof(r->stray));
+	if (r->parser.kind == COROSYNC_LINE_VALUE)
+		return value_take(r);
+	if (r->parser.kind == COROSYNC_LINE_BEGIN)
+		logger_begin(r);
+	else if (r->parser.kind == COROSYNC_LINE_END && logger_is_at_end(r))
+		return logger_end(r);
+	return true;
 }
 
 static bool read_lines(struct reading *r, char *text)
 {
-	bool good = true;
+	const char *error;
 
-	while (good && text) {
-		const struct corosync_line line = corosync_line_parse(strsep(&text, "\n"));
-
-		r->line++;
-		if (line.kind == COROSYNC_LINE_BEGIN)
-			section_begin(r, line.name, text ? text : "");
-		else if (line.kind == COROSYNC_LINE_END)
-			section_end(r);
-		else if (line.kind == COROSYNC_LINE_VALUE)
-			good = pair_record(r, line.name, line.value);
+	while (text) {
+		if (!line_take(r, strsep(&text, "\n")))
+			return false;
 	}
-	return good;
+	error = corosync_parse_end(&r->parser);
+	if (error)
+		return clusterconf_reject(r->cc, 0, "%s", error);
+
+	/* Another model of quorum device has keys of its own. The check of the model reports it. */
+	if (r->stray[0] && (!r->model || strcmp(r->model, "qdisk") == 0))
+		return clusterconf_reject(r->cc, 0, "%s", r->stray);
+	return true;
 }
 
 /* ---- The tree ---- */
@@ -284,12 +310,6 @@ static bool add_quorumd(struct reading *r, struct clusterconf_element *root)
 		const char *name = after_prefix(p->key, QDISK),
 			   *suffix = after_prefix(p->key, HEURISTICS);
 
-		if (name && strcmp(name, "votes") == 0)
-			return clusterconf_reject(
-				r->cc, 0,
-				"%s: \"%.64s\" is invalid: there is no such key; set " VOTES
-				" instead",
-				p->key, p->value);
 		if (name || strcmp(p->key, VOTES) == 0)
 			add_attribute(r, quorumd, name ? name : "votes", p->value);
 		else if (suffix)
@@ -317,6 +337,11 @@ static void add_logging(struct reading *r, struct clusterconf_element *root)
 		const char *name = after_prefix(p->key, OUR_LOGGING);
 		const char *value = strcmp(p->value, "trace") == 0 ? "on" : p->value;
 
+		if (is_misnamed_logging(p->key))
+			clusterconf_warn(r->cc, 0,
+					 "%s is ignored; move it to a logger_subsys section with "
+					 "\"subsys: QDISKD\"",
+					 p->key);
 		if (name && strcmp(name, "subsys") != 0)
 			add_attribute(r, ours, name, value);
 		name = after_prefix(p->key, LOGGING);
@@ -331,7 +356,7 @@ static int compare(const void *a, const void *b)
 	const struct pair *x = a, *y = b;
 	int order = strcmp(x->key, y->key);
 
-	return order ? order : (x->line > y->line) - (x->line < y->line);
+	return order ? order : (x->order > y->order) - (x->order < y->order);
 }
 
 int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, size_t error_size)
@@ -345,7 +370,8 @@ int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, si
 	bool good;
 
 	all = (struct reading){ .cc = &cc, .cluster = "" };
-	good = read_lines(r, text);
+	if (!read_lines(r, text))
+		return -EINVAL;
 	qsort(r->pair, r->count, sizeof(r->pair[0]), compare);
 	clusterconf_init(ret, CLUSTERCONF_COROSYNC_FILE);
 	ret->corosync_conf_only = true;
@@ -353,7 +379,7 @@ int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, si
 	add_attribute(r, root, "name", r->cluster[0] ? r->cluster : "none");
 	add_attribute(r, root, "config_version", "0");
 	add_logging(r, root);
-	good = good && add_quorumd(r, root) && clusterconf_schema(&cc, root) &&
+	good = add_quorumd(r, root) && clusterconf_schema(&cc, root) &&
 	       clusterconf_cluster(&cc, root) && clusterconf_quorumd(&cc, root);
 	if (!r->cluster[0])
 		ret->cluster[0] = '\0';

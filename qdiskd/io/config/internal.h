@@ -9,6 +9,7 @@
  *	cluster.c	<cluster>, <quorumd> and the other cluster-wide settings
  *	nodes.c		<clusternodes> and <fencedevices>
  *	corosync_file.c	builds the same kind of tree from corosync.conf
+ *	corosync_stray.c finds the keys in corosync.conf that nothing would read
  *
  * A function that rejects the file calls clusterconf_reject() and returns false, so that calls can
  * be chained with &&. Only the first error is reported, unless the caller's buffer is large; see
@@ -20,6 +21,7 @@
 #include <stdbool.h>
 
 #include "clusterconf.h"
+#include "corosync_syntax.h"
 #include "tree.h"
 
 /** State of one parse. */
@@ -166,6 +168,18 @@ const char *clusterconf_wrong(const char *element, const void *values);
  * @return false if the file was rejected
  */
 bool clusterconf_schema(struct clusterconf *cc, const struct clusterconf_element *root);
+
+/* ---- corosync_stray.c ---- */
+
+/**
+ * Check whether the current line of corosync.conf has a key or a section that is unknown in
+ * quorum.device, or that belongs there but is somewhere else. An unknown key in the sections qdisk
+ * and heuristics counts only if it belongs in another section.
+ *
+ * @param[out] ret_text  if so, an error of at most `size` bytes that suggests the right place;
+ *                       otherwise unchanged
+ */
+bool clusterconf_corosync_stray(const struct corosync_parser *parser, char *ret_text, size_t size);
 
 /* ---- Readers for the parts of the file. Each returns false if it rejects the file. ---- */
 

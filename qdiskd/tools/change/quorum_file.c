@@ -8,50 +8,37 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "io/config/corosync_line.h"
+#include "io/config/corosync_syntax.h"
 
-#define KEY_MAX	  256 /* bytes; corosync has the same limit */
-#define DEPTH_MAX 16u
-
-/* Reads a file line by line and tracks the enclosing sections. */
+/* Reads a file line by line. */
 struct walk {
 	FILE *in;
 	char *text; /* the current line as it is in the file, with its newline */
 	size_t text_size;
 	char *parsed; /* the copy that `line` points into */
-	struct corosync_line line;
-	/* Full name of the key or section on this line; for other lines, the enclosing section. */
-	char key[KEY_MAX];
-	size_t key_length[DEPTH_MAX + 1]; /* length of the name of the section at each depth */
-	unsigned depth;
+	struct corosync_parser line;
 	int error;
+	const char *reason; /* for the error -EINVAL */
 };
 
-static int walk_track(struct walk *w)
+/* Take the result of the parser. Returns false if it is an error. */
+static bool walk_accept(struct walk *w, const char *reason)
 {
-	const size_t used = w->key_length[w->depth];
-
-	w->key[used] = '\0';
-	if (w->line.name && snprintf(w->key + used, KEY_MAX - used, "%s%s", used ? "." : "",
-				     w->line.name) >= (int)(KEY_MAX - used))
-		return -EINVAL;
-	if (w->line.kind == COROSYNC_LINE_BEGIN) {
-		if (w->depth == DEPTH_MAX)
-			return -EINVAL;
-		w->key_length[++w->depth] = strlen(w->key);
-	} else if (w->line.kind == COROSYNC_LINE_END) {
-		if (w->depth == 0)
-			return -EINVAL;
-		w->depth--;
-	}
-	return 0;
+	w->reason = reason;
+	w->error = reason ? -EINVAL : 0;
+	return !reason;
 }
 
 /* Advance to the next line. Returns false at the end of the file or after an error. */
 static bool walk_next(struct walk *w)
 {
-	if (getline(&w->text, &w->text_size, w->in) < 0) {
-		w->error = !feof(w->in) ? -EIO : w->depth ? -EINVAL : 0;
+	const ssize_t length = getline(&w->text, &w->text_size, w->in);
+
+	if (length < 0) {
+		if (feof(w->in))
+			(void)walk_accept(w, corosync_parse_end(&w->line));
+		else
+			w->error = -EIO;
 		return false;
 	}
 	free(w->parsed);
@@ -60,9 +47,9 @@ static bool walk_next(struct walk *w)
 		w->error = -ENOMEM;
 		return false;
 	}
-	w->line = corosync_line_parse(w->parsed);
-	w->error = walk_track(w);
-	return w->error == 0;
+	if (!walk_accept(w, corosync_parse_line(&w->line, w->parsed)))
+		return false;
+	return strlen(w->text) == (size_t)length || walk_accept(w, "the line contains a zero byte");
 }
 
 /* Release the walk and return its result. */
@@ -75,7 +62,7 @@ static int walk_done(struct walk *w)
 
 static bool walk_is_at(const struct walk *w, enum corosync_line_kind kind, const char *key)
 {
-	return w->line.kind == kind && strcmp(w->key, key) == 0;
+	return w->line.kind == kind && strcmp(w->line.key, key) == 0;
 }
 
 /* Is the current line this key, or part of the section with this name? */
@@ -83,8 +70,8 @@ static bool walk_is_within(const struct walk *w, const char *name)
 {
 	const size_t length = strlen(name);
 
-	return strncmp(w->key, name, length) == 0 &&
-	       (w->key[length] == '\0' || w->key[length] == '.');
+	return strncmp(w->line.key, name, length) == 0 &&
+	       (w->line.key[length] == '\0' || w->line.key[length] == '.');
 }
 
 int quorum_file_get(FILE *in, const char *key, FILE *out)
@@ -98,15 +85,60 @@ int quorum_file_get(FILE *in, const char *key, FILE *out)
 	return walk_done(&w);
 }
 
-/* Is the current line the address of a node's link, such as ring0_addr? */
-static bool walk_is_at_address(const struct walk *w)
-{
-	char key[KEY_MAX];
+/* One section of the nodelist. All zero is the state before the first. */
+struct node {
+	unsigned position; /* from 1 */
+	char name[QD_NODE_NAME_LEN], address[QD_NODE_NAME_LEN], id[16];
+	unsigned link; /* the number of the link that has `address` */
+	uint32_t votes;
+};
 
-	for (unsigned link = 0; link < QD_LINKS_MAX; link++) {
+/* Take a value in a node's section. The last one counts, and the address of the lowest link. */
+static void node_take(const struct walk *w, struct node *node)
+{
+	char key[COROSYNC_KEY_LEN];
+
+	if (walk_is_at(w, COROSYNC_LINE_VALUE, "nodelist.node.name"))
+		(void)snprintf(node->name, sizeof(node->name), "%s", w->line.value);
+	else if (walk_is_at(w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
+		(void)snprintf(node->id, sizeof(node->id), "%s", w->line.value);
+	else if (walk_is_at(w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes"))
+		node->votes = (uint32_t)strtoul(w->line.value, NULL, 10);
+	for (unsigned link = 0; link < QD_LINKS_MAX && link <= node->link; link++) {
 		(void)snprintf(key, sizeof(key), "nodelist.node.ring%u_addr", link);
-		if (walk_is_at(w, COROSYNC_LINE_VALUE, key))
+		if (!walk_is_at(w, COROSYNC_LINE_VALUE, key))
+			continue;
+		(void)snprintf(node->address, sizeof(node->address), "%s", w->line.value);
+		node->link = link;
+	}
+}
+
+/*
+ * Advance to the end of the next node's section, and return as walk_next(). corosync numbers the
+ * nodes anew in each nodelist section, so a node in a second one would overwrite the first node.
+ */
+static bool walk_next_node(struct walk *w, struct node *node)
+{
+	bool is_renumbered = false;
+
+	while (walk_next(w)) {
+		if (walk_is_at(w, COROSYNC_LINE_BEGIN, "nodelist")) {
+			is_renumbered = node->position > 0;
+		} else if (walk_is_at(w, COROSYNC_LINE_BEGIN, "nodelist.node")) {
+			if (is_renumbered)
+				return walk_accept(
+					w, "this node is in a second nodelist section, so corosync "
+					   "merges it with the first node; use one such section");
+			*node = (struct node){ .position = node->position + 1,
+					       .link = QD_LINKS_MAX,
+					       .votes = 1 };
+		} else if (walk_is_at(w, COROSYNC_LINE_END, "nodelist.node")) {
+			if (!node->name[0])
+				memcpy(node->name, node->address, sizeof(node->name));
 			return true;
+		} else if (walk_is_within(w, "nodelist.node")) {
+			node_take(w, node);
+		}
 	}
 	return false;
 }
@@ -114,19 +146,11 @@ static bool walk_is_at_address(const struct walk *w)
 int quorum_file_nodes(FILE *in, FILE *out)
 {
 	struct walk w = { .in = in };
-	char name[QD_NODE_NAME_LEN] = "", address[QD_NODE_NAME_LEN] = "", id[16] = "";
+	struct node node = { 0 };
 
-	while (walk_next(&w)) {
-		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
-			name[0] = address[0] = id[0] = '\0';
-		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.name"))
-			(void)snprintf(name, sizeof(name), "%s", w.line.value);
-		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
-			(void)snprintf(id, sizeof(id), "%s", w.line.value);
-		else if (!address[0] && walk_is_at_address(&w))
-			(void)snprintf(address, sizeof(address), "%s", w.line.value);
-		else if (address[0] && walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
-			fprintf(out, "%s %s %s\n", name[0] ? name : address, address, id);
+	while (walk_next_node(&w, &node)) {
+		if (node.address[0])
+			fprintf(out, "%s %s %s\n", node.name, node.address, node.id);
 	}
 	return walk_done(&w);
 }
@@ -155,7 +179,7 @@ int quorum_file_trial(FILE *in, const char *host, FILE *out)
 	while (walk_next(&w)) {
 		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
 			trial_node_begin(++node_id, host, out);
-		else if (walk_is_within(&w, "quorum") || strcmp(w.key, "nodelist") == 0 ||
+		else if (walk_is_within(&w, "quorum") || strcmp(w.line.key, "nodelist") == 0 ||
 			 walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes") ||
 			 walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
 			fputs(w.text, out);
@@ -169,7 +193,7 @@ int quorum_file_list(FILE *in, FILE *out)
 
 	while (walk_next(&w)) {
 		if (w.line.kind == COROSYNC_LINE_VALUE)
-			fprintf(out, "%s=%s\n", w.key, w.line.value);
+			fprintf(out, "%s=%s\n", w.line.key, w.line.value);
 	}
 	return walk_done(&w);
 }
@@ -206,9 +230,9 @@ struct place {
 static size_t section_length(const struct walk *w, const char *key)
 {
 	const bool begins = w->line.kind == COROSYNC_LINE_BEGIN;
-	const size_t length = begins ? w->key_length[w->depth - 1] : strlen(w->key);
+	const size_t length = begins ? w->line.key_length[w->line.depth - 1] : strlen(w->line.key);
 
-	if (strncmp(key, w->key, length) != 0 || key[length] != '.')
+	if (strncmp(key, w->line.key, length) != 0 || key[length] != '.')
 		return 0;
 	if (begins)
 		return strchr(key + length + 1, '.') ? 0 : length;
@@ -268,7 +292,7 @@ static int value_set(FILE *in, const char *key, const char *value, FILE *out)
 	struct walk w = walk_from_start(in);
 	int error;
 
-	for (unsigned line = 1, depth = 0; walk_next(&w); line++, depth = w.depth) {
+	for (unsigned line = 1, depth = 0; walk_next(&w); line++, depth = w.line.depth) {
 		const bool gets_value = line == place.line && value[0];
 
 		if (gets_value && walk_is_at(&w, COROSYNC_LINE_VALUE, key))
@@ -287,54 +311,60 @@ static int value_set(FILE *in, const char *key, const char *value, FILE *out)
 int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs)
 {
 	struct walk w = walk_from_start(in);
+	struct node node = { 0 };
 
 	memset(cs->node, 0, sizeof(cs->node));
 	cs->node_count = 0;
-	while (walk_next(&w) && cs->node_count < QD_NODE_MAX) {
-		__typeof__(cs->node[0]) *node = &cs->node[cs->node_count];
+	while (walk_next_node(&w, &node) && cs->node_count < QD_NODE_MAX) {
+		__typeof__(cs->node[0]) *to = &cs->node[cs->node_count++];
 
-		if (walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node"))
-			node->votes = 1;
-		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid"))
-			node->node_id = (uint32_t)strtoul(w.line.value, NULL, 10);
-		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.quorum_votes"))
-			node->votes = (uint32_t)strtoul(w.line.value, NULL, 10);
-		else if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.name") ||
-			 (!node->name[0] && walk_is_at_address(&w)))
-			(void)snprintf(node->name, sizeof(node->name), "%s", w.line.value);
-		else if (walk_is_at(&w, COROSYNC_LINE_END, "nodelist.node"))
-			cs->node_count++;
+		to->node_id = (uint32_t)strtoul(node.id, NULL, 10);
+		to->votes = node.votes;
+		(void)snprintf(to->name, sizeof(to->name), "%s", node.name);
 	}
 	return walk_done(&w);
 }
 
-/* Return the position of a node in the nodelist, counting from 1, or 0 if it is not listed. */
-static unsigned node_position(FILE *in, uint32_t node_id)
+/* Find the position of a node in the nodelist, counting from 1; it is 0 if the node is not listed. */
+static int node_position(FILE *in, uint32_t node_id, unsigned *ret_position)
 {
 	struct walk w = walk_from_start(in);
-	unsigned count = 0, position = 0;
+	struct node node = { 0 };
 
-	while (walk_next(&w)) {
-		count += walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node");
-		if (walk_is_at(&w, COROSYNC_LINE_VALUE, "nodelist.node.nodeid") &&
-		    strtoul(w.line.value, NULL, 10) == node_id)
-			position = count;
+	*ret_position = 0;
+	while (walk_next_node(&w, &node)) {
+		if (node.id[0] && strtoul(node.id, NULL, 10) == node_id)
+			*ret_position = node.position;
 	}
-	return walk_done(&w) == 0 ? position : 0;
+	return walk_done(&w);
 }
 
 static int node_remove(FILE *in, uint32_t node_id, FILE *out)
 {
-	const unsigned position = node_position(in, node_id);
+	unsigned position, count = 0;
+	const int error = node_position(in, node_id, &position);
 	struct walk w = walk_from_start(in);
-	unsigned count = 0;
 
+	if (error != 0)
+		return error;
 	while (walk_next(&w)) {
 		count += walk_is_at(&w, COROSYNC_LINE_BEGIN, "nodelist.node");
-		if (count != position || !walk_is_within(&w, "nodelist.node"))
+		if (!position || count != position || !walk_is_within(&w, "nodelist.node"))
 			fputs(w.text, out);
 	}
 	return walk_done(&w);
+}
+
+void quorum_file_explain(FILE *in, char *ret_text, size_t size)
+{
+	struct walk w = walk_from_start(in);
+	struct node node = { 0 };
+
+	while (walk_next_node(&w, &node))
+		continue;
+	(void)snprintf(ret_text, size, "line %u: %s", w.line.line,
+		       w.reason ? w.reason : "the file has changed");
+	(void)walk_done(&w);
 }
 
 /* corosync.conf has no quoting, and any line with a '{' begins a section. */

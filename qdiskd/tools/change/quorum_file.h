@@ -3,7 +3,8 @@
  *
  * A key is named as in corosync's cmap, such as "quorum.device.votes". Each function reads `in`
  * to its end and writes to `out`; the caller closes both and checks `out` for write errors. Each
- * returns 0, -EINVAL if the braces do not match, -EIO or -ENOMEM. */
+ * returns 0, -EIO, -ENOMEM, or -EINVAL for a syntax error. Those that identify nodes also return
+ * -EINVAL if the nodes are in several nodelist sections. */
 #ifndef QD_SETUP_QUORUM_FILE_H
 #define QD_SETUP_QUORUM_FILE_H
 
@@ -17,8 +18,8 @@
 int quorum_file_get(FILE *in, const char *key, FILE *out);
 
 /**
- * Print a line "NAME ADDRESS ID" for each node that has an address. ADDRESS is the first one in the
- * node's section, and also serves as the NAME of a node without a name. ID is empty if not set.
+ * Print a line "NAME ADDRESS ID" for each node that has an address. ADDRESS is that of the node's
+ * lowest link, and also serves as the NAME of a node without a name. ID is empty if not set.
  */
 int quorum_file_nodes(FILE *in, FILE *out);
 
@@ -42,6 +43,9 @@ int quorum_file_value(FILE *in, const char *key, char *ret_value, size_t size);
 
 /** Replace the nodelist of `cs` with that of the file. Nodes beyond QD_NODE_MAX are left out. */
 int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs);
+
+/** Describe the error -EINVAL of any function here as "line N: REASON", in at most `size` bytes. */
+void quorum_file_explain(FILE *in, char *ret_text, size_t size);
 
 /**
  * Copy the file with one edit. An edit that has already been made changes nothing.

@@ -42,19 +42,23 @@ static FILE *file_open(const char *path)
 }
 
 /* Exit if a quorum_file_*() function has failed. */
-static void file_require(int error)
+static void file_require(FILE *in, int error)
 {
-	if (error != 0)
-		helper_fail("corosync.conf: %s", error == -EINVAL
-							 ? "the braces of its sections do not match"
-							 : strerror(-error));
+	char reason[CONFIG_ERROR_LEN];
+
+	if (error == 0)
+		return;
+	if (error != -EINVAL)
+		helper_fail("corosync.conf: %s", strerror(-error));
+	quorum_file_explain(in, reason, sizeof(reason));
+	helper_fail("corosync.conf: %s", reason);
 }
 
 /* Close the file after a quorum_file_*() function has returned `error`. Returns the exit status. */
 static int file_done(FILE *in, int error)
 {
+	file_require(in, error);
 	(void)fclose(in); /* read only */
-	file_require(error);
 	return 0;
 }
 
@@ -63,7 +67,7 @@ static uint32_t file_number(FILE *in, const char *key, uint32_t otherwise)
 	char text[32] = "", *end;
 	unsigned long long value;
 
-	file_require(quorum_file_value(in, key, text, sizeof(text)));
+	file_require(in, quorum_file_value(in, key, text, sizeof(text)));
 	if (!text[0])
 		return otherwise;
 	value = strtoull(text, &end, 10);
@@ -154,8 +158,10 @@ int helper_is_setting(char **args)
 static void quorum_predict(FILE *in, struct qd_cs_config *cs)
 {
 	cs->provider[0] = cs->model[0] = '\0';
-	file_require(quorum_file_value(in, "quorum.provider", cs->provider, sizeof(cs->provider)));
-	file_require(quorum_file_value(in, "quorum.device.model", cs->model, sizeof(cs->model)));
+	file_require(in,
+		     quorum_file_value(in, "quorum.provider", cs->provider, sizeof(cs->provider)));
+	file_require(in,
+		     quorum_file_value(in, "quorum.device.model", cs->model, sizeof(cs->model)));
 	cs->device_timeout_ms =
 		file_number(in, "quorum.device.timeout", QD_DEVICE_TIMEOUT_DEFAULT_MS);
 	cs->device_sync_timeout_ms =
@@ -196,7 +202,7 @@ static struct prediction *predict(const char *path, const struct qd_cs_config *r
 	FILE *in = file_open(path);
 
 	p.corosync = *running;
-	file_require(quorum_file_nodelist(in, &p.corosync));
+	file_require(in, quorum_file_nodelist(in, &p.corosync));
 	totem_predict(in, &p.corosync);
 	quorum_predict(in, &p.corosync);
 	(void)fclose(in); /* read only */

@@ -45,7 +45,7 @@ TEST(nodes_are_read_only_from_the_nodelist)
 		   "nodelist{\nnode{\nring1_addr:b\nring0_addr: a\nnodeid: 7\n# name: old\n}\n"
 		   "node {\nname: n2\nring0_addr: fe80::2\nnodeid: 2\n}\nnode {\nname: n3\n}\n}\n"),
 	   0);
-	assert_string_equal(output, "b b 7\nn2 fe80::2 2\n");
+	assert_string_equal(output, "a a 7\nn2 fe80::2 2\n");
 }
 
 TEST(nodelist_has_the_ids_votes_and_names_of_the_file)
@@ -138,4 +138,24 @@ TEST(edit_that_would_change_the_structure_of_the_file_is_rejected)
 
 	for (size_t i = 0; i < sizeof(edits) / sizeof(edits[0]); i++)
 		is(edit("quorum {\n}\n", edits[i]), -EILSEQ);
+}
+
+TEST(colon_before_the_brace_is_not_part_of_the_name)
+{
+	is(edit("quorum: {\n\tdevice : {\n\t\tvotes : 1\n\t}\n}\n", "quorum.device.votes=2"), 0);
+	assert_string_equal(output, "quorum: {\n\tdevice : {\n\t\tvotes : 2\n\t}\n}\n");
+}
+
+TEST(nodes_in_two_nodelists_are_refused_with_the_line)
+{
+	static const char text[] = "nodelist {\n" N3_SECTION "}\nnodelist {\n" N3_SECTION "}\n";
+	FILE *in = input_open(text);
+	char reason[256];
+
+	quorum_file_explain(in, reason, sizeof(reason));
+	is(fclose(in), 0);
+	has(reason, "line 9: this node is in a second nodelist section");
+	is(corosync_conf_run(quorum_file_nodes, text), -EINVAL);
+	is(edit(text, "remove-node=3"), -EINVAL);
+	is(corosync_conf_run(quorum_file_list, text), 0);
 }

@@ -203,7 +203,7 @@ CASE(check_reports_an_invalid_number, cluster, file_write(new_file, "token: 3s\n
 CASE(check_reports_an_invalid_setting, cluster, file_write(new_file, "", "tko: many\n"),
      fails(HELPER(helper_check, new_file), "tko"))
 CASE(check_reports_unmatched_braces, cluster, file_write(new_file, "a {\n", ""),
-     fails(HELPER(helper_check, new_file), "the braces of its sections do not match"))
+     fails(HELPER(helper_check, new_file), "the file ends inside a section"))
 CASE(check_reports_a_missing_file, cluster,
      fails(HELPER(helper_check, "/nonexistent"), "/nonexistent cannot be read"))
 CASE(check_reports_timings_that_do_not_fit, cluster,

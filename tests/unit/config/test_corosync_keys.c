@@ -419,3 +419,95 @@ TEST(nested_sections_are_equivalent_to_dotted_keys, no_keys)
 	assert_string_equal(config.label, "my disk");
 	assert_memory_equal(&config, &from_keys, sizeof(config));
 }
+
+/* ---- Files that were edited by hand ---- */
+
+#define IN_DEVICE(text) "quorum {\ndevice {\nmodel: qdisk\n" text "}\n}\n"
+
+static int text_read(const char *text)
+{
+	(void)snprintf(keys.text, sizeof(keys.text), "%s", text);
+	return keys_read_of("");
+}
+
+TEST(colon_before_the_brace_begins_the_same_section)
+{
+	is(text_read("totem: {\ncluster_name: c\n}\nquorum : {\ndevice:{\n"
+		     "heuristics: {\nexec_a: true\n}\n}\n}\n"),
+	   0);
+	assert_string_equal(config.cluster, "c");
+	is(config.heuristic_count, 1);
+}
+
+TEST(stray_key_or_section_is_rejected_with_its_right_place)
+{
+	static const char *const strays[][2] = {
+		{ IN_DEVICE("heuristic {\nexec_a: true\n}\n"),
+		  "quorum.device.heuristic: there is no such section; use quorum.device.heuristics " },
+		{ IN_DEVICE("Heuristics {\n}\n"), "use quorum.device.heuristics " },
+		{ IN_DEVICE("qdisk {\nheuristics {\n}\n}\n"), "use quorum.device.heuristics " },
+		{ IN_DEVICE("quorumd {\n}\n"), "use quorum.device.qdisk " },
+		{ IN_DEVICE("net {\n}\n"),
+		  "quorum.device.net: there is no such section; remove it" },
+		{ IN_DEVICE("exec_a: check secret {\n}\n"), "exec_a:: there is no such section" },
+		{ IN_DEVICE("reboot: 1\n"),
+		  "quorum.device.reboot: there is no such key; set quorum.device.qdisk.reboot " },
+		{ IN_DEVICE("master_wins: 1\n"), "set quorum.device.qdisk.master_wins " },
+		{ IN_DEVICE("exec_a: secret\n"), "set quorum.device.heuristics.exec_a " },
+		{ IN_DEVICE("heuristic.exec_a: true\n"), "set quorum.device.heuristics.exec_a " },
+		{ IN_DEVICE("Sync-Timeout: 1\n"), "set quorum.device.sync_timeout " },
+		{ IN_DEVICE("two_node: 0\n"), "set quorum.two_node " },
+		{ IN_DEVICE("token: 1\n"), "set totem.token " },
+		{ IN_DEVICE("colour: red\n"), "expected: model votes timeout sync_timeout, or " },
+		{ IN_DEVICE("qdisk.timeout: 1\n"), "set quorum.device.timeout " },
+		{ IN_DEVICE("qdisk.exec_a: true\n"), "set quorum.device.heuristics.exec_a " },
+		{ IN_DEVICE("heuristics.min_score: 1\n"), "set quorum.device.qdisk.min_score " },
+		{ "quorum {\nheuristics {\n}\n}\n", "use quorum.device.heuristics " },
+		{ "qdisk {\n}\n", "use quorum.device.qdisk " },
+		{ "quorum {\nreboot: 1\n}\n", "set quorum.device.qdisk.reboot " },
+	};
+
+	for (size_t i = 0; i < sizeof(strays) / sizeof(strays[0]); i++) {
+		is(text_read(strays[i][0]), -EINVAL);
+		has(error, strays[i][1]);
+		lacks(error, "secret");
+	}
+}
+
+TEST(keys_of_corosync_and_of_other_models_are_not_stray)
+{
+	is(text_read("quorum {\nvotes: 1\nexpected_votes: 3\nlast_man_standing_window: 1\n}\n"
+		     "resources {\nwatchdog_device: off\n}\n"),
+	   0);
+	is(text_read("quorum {\ndevice {\nnet {\nhost: h\n}\nmodel: net\n}\n}\n"), 0);
+}
+
+/* keys_read_of() puts an empty line before the text. */
+TEST(line_that_corosync_would_not_read_whole_is_rejected)
+{
+	static const char *const files[][2] = {
+		{ "a {\nexec_a: test ${A}\n}\n", "corosync.conf:3: text follows a '{'" },
+		{ "quorum\n{\n}\n", ":2: this line is not understood" },
+		{ "{\n}\n", ":2: a name is missing" },
+		{ "a {\n} # end\n", ":3: a '}' must be alone" },
+		{ "}\n", ":2: this '}' closes no section" },
+		{ "a {\n", "a '}' is missing" },
+		{ "a {\nmin score: 1\n}\n", ":3: the name of this key" },
+		{ "logging {\nlogger_subsys {\n}\n}\n", "needs a key \"subsys\"" },
+	};
+
+	for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+		is(text_read(files[i][0]), -EINVAL);
+		has(error, files[i][1]);
+	}
+}
+
+TEST(misnamed_logging_section_is_reported)
+{
+	is(text_read("logging {\nlogger_subsys {\nsubsys: qdiskd\ndebug: on\n}\n"
+		     "logging_daemon {\nname: qdiskd\ndebug: on\n}\n}\n"),
+	   0);
+	assert_false(config.log.debug);
+	is(config.notice_count, 2);
+	has(config.notice[0].text, "logging.logger_subsys.qdiskd.debug is ignored; move it to");
+}
