@@ -8,10 +8,9 @@
  */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "mkqdisk.h"
-
-#define LINES_MAX 1024u
 
 enum kind { KIND_EMPTY, KIND_CONTENT, KIND_USED, KIND_BAD, KIND_COUNT };
 
@@ -24,8 +23,9 @@ struct line {
 
 struct lines {
 	const struct mk_options *options;
-	unsigned count, more; /* devices listed; devices that did not fit */
-	struct line line[LINES_MAX];
+	unsigned count;
+	struct line *line;
+	int error; /* -ENOMEM if a device could not be added */
 };
 
 /* Describe the contents of the device. Return false if nothing was recognized. */
@@ -45,17 +45,19 @@ static void on_device(void *arg, const char *path, const struct discover_probe *
 {
 	struct lines *all = arg;
 	struct mk_options o = *all->options;
-	struct line *line = &all->line[all->count];
+	struct line *line;
 
 	if (probe->error == -ENOMEDIUM || probe->error == -ENOSPC)
 		return; /* a drive without a medium, or an extended partition */
-	if (all->count == LINES_MAX) {
-		all->more++;
+	line = reallocarray(all->line, all->count + 1, sizeof(*line));
+	if (!line) {
+		all->error = -ENOMEM;
 		return;
 	}
-	all->count++;
+	all->line = line;
+	line += all->count++;
+	*line = (struct line){ .size = probe->size };
 	o.device = path;
-	line->size = probe->size;
 	(void)snprintf(line->path, sizeof(line->path), "%s", path);
 	if (probe->error < 0) {
 		line->kind = KIND_BAD;
@@ -107,17 +109,16 @@ static void lines_print(const struct lines *all, enum kind kind)
 
 int mk_candidates(const struct mk_options *o)
 {
-	static struct lines all;
-	int error;
+	struct lines all = { .options = o };
+	int error = discover_all(&o->roots, on_device, &all);
 
-	all = (struct lines){ .options = o };
-	error = discover_all(&o->roots, on_device, &all);
+	if (error == 0)
+		error = all.error;
+	for (enum kind kind = KIND_EMPTY; error == 0 && kind < KIND_COUNT; kind++)
+		lines_print(&all, kind);
+	free(all.line);
 	if (error < 0)
 		return mk_warn("cannot list the block devices: %s", device_error(-error));
-	for (enum kind kind = KIND_EMPTY; kind < KIND_COUNT; kind++)
-		lines_print(&all, kind);
-	if (all.more > 0)
-		mk_warn("the list is too long; %u more devices are not shown", all.more);
 	if (all.count == 0)
 		mk_warn("no block device of at least 72 KiB was found; check that the shared "
 			"storage is connected to this host");

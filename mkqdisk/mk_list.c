@@ -95,7 +95,7 @@ int mk_list(const struct mk_options *o)
 {
 	static struct discover_list all, *const list = &all; /* large */
 	int error = o->find ? discover_by_label(&o->roots, o->find, list)
-			    : discover_scan(&o->roots, list);
+			    : discover_scan(&o->roots, /* label */ NULL, list);
 	char reason[DISCOVER_REASON_MAX];
 
 	if (error == 0 && o->device)

@@ -44,9 +44,8 @@ static void mapper_name_set(const char *name)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static struct candidate candidates[DISCOVER_CANDIDATES_MAX];
+	struct candidates all = { .count = 0 };
 	struct fuzz f = { data, size };
-	unsigned count = 77, more = 77;
 	char mapper[200];
 
 	if (partitions_fd < 0)
@@ -54,13 +53,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	fuzz_line(&f, mapper, sizeof(mapper));
 	mapper_name_set(mapper);
 	file_set(partitions_fd, f.at, f.left);
-	MUST(candidates_read(&roots, false, candidates, &count, &more) == 0);
-	MUST(count <= DISCOVER_CANDIDATES_MAX);
-	for (unsigned i = 0; i < count; i++) {
-		const char *path = candidates[i].path;
+	MUST(candidates_read(&roots, false, &all) == 0);
+	MUST(all.count <= all.capacity);
+	for (unsigned i = 0; i < all.count; i++) {
+		const char *path = all.device[i].path;
 
 		MUST(strnlen(path, DISCOVER_PATH_MAX) < DISCOVER_PATH_MAX);
 		MUST(strncmp(path, "/dev/", 5) == 0);
 	}
+	free(all.device);
 	return 0;
 }

@@ -51,7 +51,7 @@ static void check_usable(const struct discover_probe *p)
 	char path[DISCOVER_PATH_MAX] = "/dev/sda", text[DISCOVER_REASON_MAX];
 
 	list.count = list.skip_count = 0;
-	result_classify(&list, path, p);
+	result_classify(&list, /* label */ NULL, path, p);
 	MUST(list.count + list.skip_count <= 1);
 	discover_explain(list.count ? -ENOTUNIQ : -ENODEV, "rig", &list, text, sizeof(text));
 	MUST(strnlen(text, sizeof(text)) < sizeof(text));

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/sysmacros.h>
 
 #include "discover_child.h"
@@ -19,6 +20,12 @@ struct answer {
 struct candidate {
 	char path[DISCOVER_PATH_MAX];
 	dev_t rdev;
+};
+
+/* The devices to probe. All zero is the empty list; its owner frees `device`. */
+struct candidates {
+	struct candidate *device;
+	unsigned count, capacity;
 };
 
 /* The device that a child is to probe. */
@@ -237,61 +244,71 @@ static bool partition_parse(const char *line, dev_t *ret_rdev, char ret_name[64]
 	return kib * 1024 >= device_size_min(512);
 }
 
+/* Make room for one more candidate. Returns 0 or -ENOMEM. */
+static int candidates_grow(struct candidates *c)
+{
+	const unsigned capacity = 2 * c->capacity + 64;
+	struct candidate *device;
+
+	if (c->count < c->capacity)
+		return 0;
+	device = reallocarray(c->device, capacity, sizeof(*device));
+	if (!device)
+		return -ENOMEM;
+	c->device = device;
+	c->capacity = capacity;
+	return 0;
+}
+
 /*
- * List the devices to probe. If `held` is true, include those that another device holds. *ret_more
- * counts the devices beyond DISCOVER_CANDIDATES_MAX. Returns 0 or a negative errno.
+ * Add the devices to probe. If `held` is true, include those that another device holds. Returns 0 or
+ * a negative errno.
  */
-static int candidates_read(const struct discover_roots *roots, bool held, struct candidate *ret,
-			   unsigned *ret_count, unsigned *ret_more)
+static int candidates_read(const struct discover_roots *roots, bool held, struct candidates *c)
 {
 	FILE *f = fopen(discover_root_partitions(roots), "re");
-	unsigned count = 0, more = 0;
 	char line[256], name[64], holder[64];
-	dev_t rdev;
+	int error = 0;
 
 	if (!f)
 		return -errno;
-	while (fgets(line, sizeof(line), f)) {
-		if (!partition_parse(line, &rdev, name) ||
-		    (!held && discover_holder(roots, rdev, holder, sizeof(holder))))
+	while (error == 0 && fgets(line, sizeof(line), f)) {
+		struct candidate next = { .rdev = 0 };
+
+		if (!partition_parse(line, &next.rdev, name) ||
+		    (!held && discover_holder(roots, next.rdev, holder, sizeof(holder))) ||
+		    !discover_device_path(roots, next.rdev, name, next.path))
 			continue;
-		if (count == DISCOVER_CANDIDATES_MAX) {
-			more++;
-			continue;
-		}
-		ret[count] = (struct candidate){ .rdev = rdev };
-		if (discover_device_path(roots, rdev, name, ret[count].path))
-			count++;
+		error = candidates_grow(c);
+		if (error == 0)
+			c->device[c->count++] = next;
 	}
 	(void)fclose(f); /* read only */
-	*ret_count = count;
-	*ret_more = more;
-	return 0;
+	return error;
 }
 
 /* Find the device with this identifier, among those that no other device holds. */
 static bool find_by_id(const struct discover_roots *roots, const char *id, bool map_only,
 		       dev_t *ret_rdev, char ret_path[DISCOVER_PATH_MAX])
 {
-	struct candidate *c = calloc(DISCOVER_CANDIDATES_MAX, sizeof(*c));
-	unsigned count = 0, more;
+	struct candidates all = { .count = 0 };
 	bool found = false;
 
-	if (c && candidates_read(roots, /* held */ false, c, &count, &more) < 0)
-		count = 0;
-	for (unsigned i = 0; i < count && !found; i++) {
+	(void)candidates_read(roots, /* held */ false, &all); /* search those that were read */
+	for (unsigned i = 0; i < all.count && !found; i++) {
+		const struct candidate *c = &all.device[i];
 		char other[DISCOVER_ID_MAX];
 
-		if (map_only && !discover_mapped(roots, c[i].rdev))
+		if (map_only && !discover_mapped(roots, c->rdev))
 			continue;
-		discover_id(roots, c[i].rdev, other);
+		discover_id(roots, c->rdev, other);
 		found = other[0] && strcmp(other, id) == 0;
 		if (found) {
-			*ret_rdev = c[i].rdev;
-			memcpy(ret_path, c[i].path, DISCOVER_PATH_MAX);
+			*ret_rdev = c->rdev;
+			memcpy(ret_path, c->path, DISCOVER_PATH_MAX);
 		}
 	}
-	free(c);
+	free(all.device);
 	return found;
 }
 
@@ -333,11 +350,12 @@ static bool path_failed(int error)
 
 /*
  * Classify a probe result: add a quorum disk to the list, record a skip reason for a device that an
- * administrator might expect to see, and ignore everything else.
+ * administrator might expect to see, and ignore everything else. If `label` is not NULL, a usable
+ * disk with another label is ignored too.
  */
-static void result_classify(void *arg, const char *path, const struct discover_probe *p)
+static void result_classify(struct discover_list *list, const char *label, const char *path,
+			    const struct discover_probe *p)
 {
-	struct discover_list *list = arg;
 	struct discover_disk *disk = &list->disk[list->count];
 
 	if (p->error == -ETIMEDOUT && p->sector_size == 0) {
@@ -358,6 +376,8 @@ static void result_classify(void *arg, const char *path, const struct discover_p
 	} else if (p->label.sector_size != p->sector_size) {
 		skip(list, "%s has %u-byte sectors, but its label records %u", path, p->sector_size,
 		     p->label.sector_size);
+	} else if (label && !discover_label_matches(p->label.name, label)) {
+		return;
 	} else if (list->count == DISCOVER_DISKS_MAX) {
 		list->more++;
 	} else {
@@ -368,7 +388,7 @@ static void result_classify(void *arg, const char *path, const struct discover_p
 }
 
 /*
- * Probe all candidates in parallel. If `content` is true, also run libblkid on those without a
+ * Probe these candidates in parallel. If `content` is true, also run libblkid on those without a
  * valid label.
  */
 static int candidates_probe(struct child_set *set, const struct candidate *candidates,
@@ -400,39 +420,64 @@ static int candidates_probe(struct child_set *set, const struct candidate *candi
 	return error == -ETIMEDOUT ? 0 : error;
 }
 
-/* Working memory of a scan, too large for the stack. */
-struct scan {
+/* Working memory of a round, too large for the stack. */
+struct round {
 	struct child_set set;
-	struct candidate candidates[DISCOVER_CANDIDATES_MAX];
-	struct discover_probe probes[DISCOVER_CANDIDATES_MAX];
+	struct discover_probe probes[DISCOVER_ROUND_MAX];
 };
 
-/* Probe the devices and report each one. `all` selects the behavior of discover_all(). */
-static int scan_run(const struct discover_roots *roots, bool all, discover_report_fn report,
-		    void *arg, unsigned *ret_more)
+/* Probe `count` devices at once, and report each one. `content` is as for candidates_probe(). */
+static int round_run(const struct candidate *candidates, unsigned count, bool content,
+		     discover_report_fn report, void *arg)
 {
-	struct scan *scan = malloc(sizeof(*scan));
-	unsigned count = 0;
-	int error =
-		scan ? candidates_read(roots, all, scan->candidates, &count, ret_more) : -ENOMEM;
+	struct round *round = malloc(sizeof(*round));
+	int error;
 
-	if (error == 0) {
-		error = child_set_open(&scan->set);
-		if (error == 0)
-			error = candidates_probe(&scan->set, scan->candidates, count, all,
-						 scan->probes);
-		child_set_close(&scan->set);
-	}
+	if (!round)
+		return -ENOMEM;
+	error = child_set_open(&round->set);
+	if (error == 0)
+		error = candidates_probe(&round->set, candidates, count, content, round->probes);
+	child_set_close(&round->set);
 	for (unsigned i = 0; i < count && error == 0; i++)
-		report(arg, scan->candidates[i].path, &scan->probes[i]);
-	free(scan);
+		report(arg, candidates[i].path, &round->probes[i]);
+	free(round);
 	return error;
 }
 
-int discover_scan(const struct discover_roots *roots, struct discover_list *ret_list)
+/* Probe the devices and report each one. `all` selects the behavior of discover_all(). */
+static int scan_run(const struct discover_roots *roots, bool all, discover_report_fn report,
+		    void *arg)
 {
+	struct candidates c = { .count = 0 };
+	int error = candidates_read(roots, all, &c);
+
+	for (unsigned first = 0; first < c.count && error == 0; first += DISCOVER_ROUND_MAX)
+		error = round_run(&c.device[first], MIN(c.count - first, DISCOVER_ROUND_MAX), all,
+				  report, arg);
+	free(c.device);
+	return error;
+}
+
+struct search {
+	const char *label; /* NULL for any */
+	struct discover_list *list;
+};
+
+static void search_report(void *arg, const char *path, const struct discover_probe *probe)
+{
+	const struct search *search = arg;
+
+	result_classify(search->list, search->label, path, probe);
+}
+
+int discover_scan(const struct discover_roots *roots, const char *label,
+		  struct discover_list *ret_list)
+{
+	struct search search = { .label = label, .list = ret_list };
+
 	memset(ret_list, 0, sizeof(*ret_list));
-	return scan_run(roots, /* all */ false, result_classify, ret_list, &ret_list->more);
+	return scan_run(roots, /* all */ false, search_report, &search);
 }
 
 void discover_add_file(const char *path, const char *label, struct discover_list *list)
@@ -447,12 +492,10 @@ void discover_add_file(const char *path, const char *label, struct discover_list
 		discover_probe_text(path, &probe, skip_next(list), sizeof(list->skip[0]));
 	else if (!label || probe.corruption != QD_CORRUPT_NONE ||
 		 discover_label_matches(probe.label.name, label))
-		result_classify(list, padded_path, &probe);
+		result_classify(list, label, padded_path, &probe);
 }
 
 int discover_all(const struct discover_roots *roots, discover_report_fn report, void *arg)
 {
-	unsigned more;
-
-	return scan_run(roots, /* all */ true, report, arg, &more);
+	return scan_run(roots, /* all */ true, report, arg);
 }

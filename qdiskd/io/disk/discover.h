@@ -2,8 +2,8 @@
 /*
  * Discovery of quorum disks among the host's block devices.
  *
- * Each candidate is probed read-only in a child process, and all children share one deadline. An
- * unrelated dead device therefore delays a scan by two seconds but never prevents startup. A child
+ * Each candidate is probed read-only in a child process, and the children of a round share a deadline.
+ * An unrelated dead device thus delays its round by two seconds but never prevents startup. A child
  * that is stuck in the kernel is sent SIGKILL and abandoned. Until it has exited, a lock keeps the
  * children of all qdisk programs from opening the same device. Children close the descriptors that
  * they inherit.
@@ -22,8 +22,8 @@
 #define DISCOVER_SKIPS_MAX 32
 /** Maximum number of names that discover_paths() returns. */
 #define DISCOVER_PATHS_MAX 64
-/** Maximum number of block devices that one scan probes. */
-#define DISCOVER_CANDIDATES_MAX 1024
+/** Maximum number of block devices that a scan probes at once. The others follow in further rounds. */
+#define DISCOVER_ROUND_MAX 1024
 /** How long a device may take to respond. */
 #define DISCOVER_DEADLINE_MS 2000
 /** Buffer size for an explanation, in bytes. */
@@ -64,7 +64,7 @@ struct discover_disk {
 struct discover_list {
 	unsigned count, skip_count; /* number of valid entries in `disk` and `skip` */
 	unsigned others;   /* entries after `count` that disk_identity_choose() has ruled out */
-	unsigned more;	   /* candidates, disks and skipped devices that did not fit */
+	unsigned more;	   /* disks and skipped devices that did not fit */
 	unsigned denied;   /* devices that the user has no permission to read */
 	unsigned nodeless; /* devices that the kernel lists but that have no node in /dev */
 	char nodeless_path[DISCOVER_PATH_MAX]; /* expected path of the first of those */
@@ -79,13 +79,15 @@ struct discover_list {
  *
  * Devices that another device holds, such as the paths of a multipath map or the members of an
  * array, are left out. Blocks until the slowest device has responded, for at most
- * DISCOVER_DEADLINE_MS. See mkqdisk(8), "Listing".
+ * DISCOVER_DEADLINE_MS in each round. See mkqdisk(8), "Listing".
  *
+ * @param label  list only the disks with this label; NULL for all
  * @return 0, or a negative errno if the scan itself failed
  */
-int discover_scan(const struct discover_roots *roots, struct discover_list *ret_list);
+int discover_scan(const struct discover_roots *roots, const char *label,
+		  struct discover_list *ret_list);
 
-/** Like discover_scan(), but list only the disks with this label, and fill in their WWIDs. */
+/** Like discover_scan(), but fill in the WWIDs, and leave out the paths of a listed multipath map. */
 int discover_by_label(const struct discover_roots *roots, const char *label,
 		      struct discover_list *ret_list);
 

@@ -81,7 +81,7 @@ int child_set_spawn(struct child_set *set, child_fn *fn, const void *arg)
 {
 	pid_t parent = getpid(), pid;
 
-	if (set->count == DISCOVER_CANDIDATES_MAX)
+	if (set->count == DISCOVER_ROUND_MAX)
 		return -EAGAIN;
 	pid = fork();
 	if (pid < 0)

@@ -15,7 +15,7 @@ struct child_set {
 	int read_fd;  /* read end of the pipe; -1 if closed */
 	int write_fd; /* write end, kept until all children have started; -1 if closed */
 	unsigned count;
-	pid_t pid[DISCOVER_CANDIDATES_MAX]; /* 0 once reaped */
+	pid_t pid[DISCOVER_ROUND_MAX]; /* 0 once reaped */
 };
 
 /** The function that a child runs. `fd`, the pipe, is its only inherited descriptor. */

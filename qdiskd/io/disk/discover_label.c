@@ -37,20 +37,12 @@ static void paths_of_maps_drop(const struct discover_roots *roots, struct discov
 int discover_by_label(const struct discover_roots *roots, const char *label,
 		      struct discover_list *ret_list)
 {
-	int error = discover_scan(roots, ret_list);
-	unsigned count = 0;
+	const int error = discover_scan(roots, label, ret_list);
 
 	if (error < 0)
 		return error;
-	for (unsigned i = 0; i < ret_list->count; i++) {
-		struct discover_disk *disk = &ret_list->disk[i];
-
-		if (!discover_label_matches(disk->probe.label.name, label))
-			continue;
-		discover_id(roots, disk->probe.rdev, disk->wwid);
-		ret_list->disk[count++] = *disk;
-	}
-	ret_list->count = count;
+	for (unsigned i = 0; i < ret_list->count; i++)
+		discover_id(roots, ret_list->disk[i].probe.rdev, ret_list->disk[i].wwid);
 	paths_of_maps_drop(roots, ret_list);
 	return 0;
 }

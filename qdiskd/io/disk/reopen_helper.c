@@ -269,7 +269,7 @@ static bool search_all_devices(const struct reopen_helper_request *q)
 	struct discover_list *list = malloc(sizeof(*list)); /* large */
 	bool answered = false;
 
-	if (list && discover_scan(NULL, list) != 0)
+	if (list && discover_scan(NULL, q->label.name, list) != 0)
 		list->count = 0;
 	for (unsigned i = 0; list && i < list->count && !answered; i++) {
 		const struct discover_disk *disk = &list->disk[i];

@@ -104,7 +104,7 @@ bool tool_area_find_single(char ret_path[QD_PATH_LEN])
 {
 	static struct discover_list list; /* large */
 
-	if (discover_scan(NULL, &list) != 0)
+	if (discover_scan(NULL, /* label */ NULL, &list) != 0)
 		return false;
 	disk_identity_add_file(/* label */ NULL, &list);
 	if (list.count != 1)

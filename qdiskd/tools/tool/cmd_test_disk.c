@@ -35,7 +35,7 @@ static void duplicate_label_find(struct disk_report_inputs *f, dev_t rdev)
 {
 	static struct discover_list list; /* large */
 
-	if (discover_scan(NULL, &list) != 0)
+	if (discover_scan(NULL, /* label */ NULL, &list) != 0)
 		return;
 	for (unsigned i = 0; i < list.count && !f->duplicate_path[0]; i++) {
 		const struct discover_probe *p = &list.disk[i].probe;

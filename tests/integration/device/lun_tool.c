@@ -265,7 +265,8 @@ static int scan(char **argv, const char *label)
 		.sys = strcmp(argv[2], "-") == 0 ? NULL : argv[2],
 	};
 	char text[DISCOVER_REASON_MAX];
-	int error = label ? discover_by_label(&roots, label, &list) : discover_scan(&roots, &list);
+	int error = label ? discover_by_label(&roots, label, &list)
+			  : discover_scan(&roots, /* label */ NULL, &list);
 
 	for (unsigned i = 0; i < list.count; i++)
 		printf("%s %s\n", list.disk[i].path, list.disk[i].probe.label.name);
