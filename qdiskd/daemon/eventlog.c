@@ -105,7 +105,7 @@ bool eventlog_done(struct eventlog_writer *writer, const struct aio_done *done)
 	if (done->kind != AIO_EVICT || done->offset < QD_EVENTLOG_OFFSET)
 		return false;
 	if (done->result == 0) {
-		writer->count -= writer->writing;
+		writer->count -= writer->writing - (writer->replaced ? 1 : 0);
 		writer->failed = false;
 	} else {
 		if (!writer->failed && done->result != -EAGAIN)
@@ -116,6 +116,7 @@ bool eventlog_done(struct eventlog_writer *writer, const struct aio_done *done)
 		writer->retry_ms = daemon_now_ms() + RETRY_MS;
 	}
 	writer->writing = 0;
+	writer->replaced = false;
 	if (done->result == 0)
 		write_next(writer);
 	return true;
@@ -127,21 +128,38 @@ void eventlog_tick(struct eventlog_writer *writer)
 		write_next(writer);
 }
 
+/* Queue the newest event's entry again, unless it is still waiting. */
+static void newest_reopen(struct eventlog_writer *writer)
+{
+	if (writer->count == 0)
+		writer->count = 1;
+	else if (writer->count == writer->writing)
+		writer->replaced = true;
+}
+
 void eventlog_put(struct eventlog_writer *writer, struct qd_eventlog_event *event)
 {
+	const bool is_reload = strcmp(event->name, "reloaded") == 0;
+
 	if (writer->offset == 0)
 		return;
-	if (writer->count == EVENTLOG_QUEUE) {
+	if (is_reload && writer->reloads == 2) {
+		newest_reopen(writer);
+	} else if (writer->count == EVENTLOG_QUEUE) {
 		writer->lost =
 			writer->lost < UINT16_MAX ? (uint16_t)(writer->lost + 1) : UINT16_MAX;
+		writer->reloads = 0; /* the next event must record the loss */
 		return;
+	} else {
+		writer->reloads = is_reload ? (uint8_t)(writer->reloads + 1) : 0;
+		writer->number++;
+		writer->count++;
 	}
-	event->number = ++writer->number;
+	event->number = writer->number;
 	event->lost = writer->lost;
 	writer->lost = 0;
 	qd_event_encode(event, writer->target.disk->label.uuid,
 			writer->queue[event->number % EVENTLOG_QUEUE]);
-	writer->count++;
 	if (daemon_now_ms() >= writer->retry_ms)
 		write_next(writer);
 }

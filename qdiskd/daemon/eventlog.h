@@ -26,8 +26,10 @@ struct eventlog_writer {
 	uint32_t number; /* sequence number of the newest event */
 	/* The newest `count` events are queued. The oldest `writing` of those are in flight. */
 	uint32_t count, writing;
-	uint16_t lost;		       /* events dropped since the last one that was queued */
-	bool failed;		       /* the current series of write errors has been logged */
+	uint8_t reloads; /* how many of the newest events are "reloaded", in a row; at most 2 */
+	bool replaced; /* the newest event in flight has been replaced, and must be written again */
+	uint16_t lost; /* events dropped since the last one that was queued */
+	bool failed;   /* the current series of write errors has been logged */
 	uint64_t retry_ms;	       /* after an error, the earliest time for the next write */
 	uint8_t sector[QD_SECTOR_MAX]; /* the sector that was written last */
 	uint8_t queue[EVENTLOG_QUEUE][QD_EVENT_BYTES]; /* encoded, at [number % EVENTLOG_QUEUE] */
@@ -42,7 +44,12 @@ struct eventlog_writer {
  */
 int eventlog_open(struct eventlog_writer *writer, struct eventlog_target target, uint32_t node_id);
 
-/** Assign the next sequence number to `event`, queue a copy, and start a write if possible. */
+/**
+ * Assign a sequence number to `event`, queue a copy, and start a write if possible.
+ *
+ * Of consecutive "reloaded" events, only the first and the last are kept, so that routine reloads do
+ * not push incidents out of the log: a third one takes the number and the place of the second.
+ */
 void eventlog_put(struct eventlog_writer *writer, struct qd_eventlog_event *event);
 
 /** Handle a completed I/O request. Return false if it was not a write of the event log. */

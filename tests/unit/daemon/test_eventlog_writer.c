@@ -128,6 +128,56 @@ TEST(new_sector_holds_no_copies_of_older_events, setup)
 	assert_memory_equal(area + 4096 + QD_EVENT_BYTES, nothing, QD_EVENT_BYTES);
 }
 
+static void reload_at(uint64_t wall_ms)
+{
+	eventlog_put(&writer, &(struct qd_eventlog_event){ .writer = NODE,
+							   .node = NODE,
+							   .name = "reloaded",
+							   .wall_ms = wall_ms });
+}
+
+static void complete_all(void)
+{
+	while (in_flight)
+		complete(0);
+}
+
+static uint64_t stored_wall_ms(uint32_t number)
+{
+	struct qd_eventlog_event e;
+
+	is(qd_event_decode(area + (size_t)number * QD_EVENT_BYTES, disk.label.uuid, NODE, &e),
+	   QD_EVENT_OK);
+	return e.wall_ms;
+}
+
+/* The reloads find the previous one written, in flight or waiting, at every place in a sector. */
+TEST(only_the_first_and_the_last_of_300_reloads_are_kept)
+{
+	for (uint32_t before = 1; before <= 20; before++) {
+		setup();
+		put(before);
+		for (uint64_t i = 1; i <= 300; i++) {
+			reload_at(i);
+			if (i % before == 0)
+				complete_all();
+		}
+		put(1);
+		complete_all();
+		is(writer.number, before + 3);
+		for (uint32_t number = 1; number <= writer.number; number++)
+			assert_true(stored(number, 0));
+		is(stored_wall_ms(before + 1), 1);
+		is(stored_wall_ms(before + 2), 300);
+	}
+}
+
+CASE(reload_after_another_event_replaces_nothing, setup, reload_at(1), reload_at(2), put(1),
+     reload_at(3), complete_all(), is(stored_wall_ms(2), 2), is(stored_wall_ms(4), 3))
+CASE(reload_after_a_dropped_event_records_the_loss, setup, put(EVENTLOG_QUEUE - 2), reload_at(1),
+     reload_at(2), put(1), complete_all(), reload_at(3), reload_at(4), reload_at(5), complete_all(),
+     assert_true(stored(EVENTLOG_QUEUE + 1, 1)))
+
 static void write_is_retried_after_a_pause(void)
 {
 	put(1);
