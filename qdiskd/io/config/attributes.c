@@ -36,6 +36,7 @@
 	"auth, authpriv, cron, daemon, ftp, kern, lpr, mail, news, syslog, user, uucp, " \
 	"local0, local1, local2, local3, local4, local5, local6, local7"
 #define PRIORITIES	 "emerg, alert, crit, err, error, warning, notice, info, debug"
+#define TRIMMED_LEN	 64u /* bytes; more than any number, keyword or UUID needs */
 #define PORT_MAX	 65535u
 #define TOTEM_NUMBER_MAX 1000000u /* ms, messages or bytes; corosync checks the exact limits */
 #define EACH_NODE	 "knet and udpu use unicast only"
@@ -285,7 +286,7 @@ static bool parse_number(const struct clusterconf_rule *r, const char *text, uin
 		return parse_ms(text, ret_value);
 	if (r->kind == AS_NUMBER || r->kind == AS_DELAY)
 		return parse_whole(text, ret_value);
-	n = find_word(r->kind == AS_FLAG ? "0, 1, no, yes, off, on" : r->words, text, &word);
+	n = find_word(r->kind == AS_FLAG ? CLUSTERCONF_FLAG_WORDS : r->words, text, &word);
 	*ret_value = r->kind == AS_FLAG ? (uint64_t)n & 1 : (uint64_t)n;
 	return n >= 0;
 }
@@ -331,7 +332,7 @@ static bool convert(const struct clusterconf_rule *r, const char *text, char *re
 static const char *allowed(const struct clusterconf_rule *r, const char *text, char ret[128])
 {
 	if (r->kind == AS_FLAG)
-		return "0, no, off, 1, yes, on";
+		return "0, no, off, false, 1, yes, on, true";
 	if (r->kind == AS_WORD)
 		return r->words;
 	if (r->kind == AS_UUID)
@@ -413,14 +414,35 @@ static bool reject_without_unit(struct clusterconf *cc, const struct clusterconf
 				  allowed(r, text, text_allowed));
 }
 
+/*
+ * Return a number, a keyword or a UUID without the spaces around it. Any other value is returned as
+ * it is, because a space can be part of it, and so is one that is too long to be valid.
+ */
+static const char *trimmed(const struct clusterconf_rule *r, const char *text,
+			   char buffer[TRIMMED_LEN])
+{
+	size_t length;
+
+	if (!is_number(r) && r->kind != AS_WORD && r->kind != AS_UUID)
+		return text;
+	text += strspn(text, " ");
+	for (length = strlen(text); length && text[length - 1] == ' ';)
+		length--;
+	if (length >= TRIMMED_LEN)
+		return text;
+	(void)snprintf(buffer, TRIMMED_LEN, "%.*s", (int)length, text);
+	return buffer;
+}
+
 static bool read_attribute(struct clusterconf *cc, const struct clusterconf_element *e,
 			   const struct clusterconf_rule *r, void *ret)
 {
 	const char *text = clusterconf_get(e, r->name);
-	char place[CLUSTERCONF_PLACE_LEN], text_allowed[128];
+	char place[CLUSTERCONF_PLACE_LEN], text_allowed[128], buffer[TRIMMED_LEN];
 
 	if (!text)
 		return !r->need || reject_missing(cc, e, r);
+	text = trimmed(r, text, buffer);
 	if (r->kind == AS_KNOWN || is_ignored_delay(cc, e, r, text, ret))
 		return true;
 	if (lacks_unit(e, r, text))

@@ -178,6 +178,21 @@ static bool quotes_name(const xmlError *error)
 	       error->code == XML_ERR_UNSUPPORTED_ENCODING;
 }
 
+/* Return advice for a character that needs an escape in a value, as in "2>&1", or else NULL. */
+static const char *escape_advice(const xmlError *error)
+{
+	if (error->code == XML_ERR_LT_IN_ATTRIBUTE)
+		return "a value contains '<'; write it as &lt; or add the missing quote";
+	if (error->code == XML_ERR_ENTITYREF_SEMICOL_MISSING ||
+	    error->code == XML_ERR_UNDECLARED_ENTITY ||
+	    error->code == XML_ERR_INVALID_DEC_CHARREF ||
+	    error->code == XML_ERR_INVALID_HEX_CHARREF ||
+	    (error->code == XML_ERR_NAME_REQUIRED && error->message &&
+	     strstr(error->message, "EntityRef")))
+		return "a '&' must be written as &amp;, as in 2>&amp;1 or &amp;&amp;";
+	return NULL;
+}
+
 /*
  * Reject the file on any error except a namespace error, such as an undeclared prefix. The parser
  * cannot be stopped from this callback, so further errors may follow.
@@ -188,13 +203,18 @@ static void on_error(void *data, error_pointer error)
 	const char *text = error->message ? error->message : "unknown error";
 	const char *quote = error->str1 && !quotes_name(error) ? strstr(text, error->str1) : NULL;
 	const char *rest = quote && !error->str2 ? quote + strlen(error->str1) : "";
+	const char *advice = escape_advice(error);
+	const uint32_t line = error->line > 0 ? (uint32_t)error->line : 1;
 
 	if (error->level < XML_ERR_ERROR || error->domain == XML_FROM_NAMESPACE)
 		return;
 	b->cc->malformed = true;
-	(void)clusterconf_reject(b->cc, error->line > 0 ? (uint32_t)error->line : 1,
-				 "not well-formed XML: %.*s%s%.100s",
-				 quote ? (int)(quote - text) : 200, text, quote ? "***" : "", rest);
+	if (advice)
+		(void)clusterconf_reject(b->cc, line, "not well-formed XML: %s", advice);
+	else
+		(void)clusterconf_reject(b->cc, line, "not well-formed XML: %.*s%s%.100s",
+					 quote ? (int)(quote - text) : 200, text,
+					 quote ? "***" : "", rest);
 }
 
 static void parse(struct build *b, const char *bytes, size_t size)

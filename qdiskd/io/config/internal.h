@@ -84,6 +84,9 @@ bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_ele
 
 /* ---- attributes.c ---- */
 
+/** The values of a flag, in any case. They alternate between those for 0 and those for 1. */
+#define CLUSTERCONF_FLAG_WORDS "0, 1, no, yes, off, on, false, true"
+
 /** The syntax of an attribute and how it is stored. Numeric types are stored as uint32_t. */
 enum clusterconf_kind {
 	AS_NUMBER, /* an integer from `min` to `max` */
@@ -91,7 +94,7 @@ enum clusterconf_kind {
 	/* Seconds ("1", "0.2", "2s") or milliseconds ("200ms"), from `min` to `max` milliseconds.
 	 * In corosync.conf, only 0 may omit the unit. `words`, if set, is the keyword for QD_NEVER. */
 	AS_MS,
-	/* "0", "no" or "off" for 0; "1", "yes" or "on" for 1. If `words` is set, the attribute also
+	/* One of CLUSTERCONF_FLAG_WORDS. If `words` is set, the attribute also
 	 * produces the notice of AS_UNUSED. */
 	AS_FLAG,
 	AS_WORD,      /* one of `words`, in any case; stored as its index, or as text in an array */

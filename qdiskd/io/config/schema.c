@@ -219,9 +219,13 @@ static void put_type(FILE *f, const struct clusterconf_rule *r)
 			r->min, r->max);
 		return;
 	}
-	(void)fprintf(f, "<data type=\"string\"><param name=\"pattern\">");
+	/* A token may have spaces around it. */
+	(void)fprintf(f, "<data type=\"%s\"><param name=\"pattern\">",
+		      r->kind == AS_TEXT || r->kind == AS_PATH || r->kind == AS_POOL_NAME
+			      ? "string"
+			      : "token");
 	if (r->kind == AS_WORD || r->kind == AS_FLAG)
-		put_words(f, r->kind == AS_FLAG ? "0, 1, no, yes, off, on" : r->words);
+		put_words(f, r->kind == AS_FLAG ? CLUSTERCONF_FLAG_WORDS : r->words);
 	else if (r->kind == AS_DELAY)
 		(void)fprintf(f, "-?[0-9]+");
 	else if (r->kind == AS_MS)

@@ -21,14 +21,14 @@ struct row {
 	const char *bad[10];
 };
 
-#define FLAGS "0, no, off, 1, yes, on"
+#define FLAGS "0, no, off, false, 1, yes, on, true"
 #define FLAG_ROW(field)                                                         \
 	{                                                                       \
 		"quorumd", #field, Q(field), QD_UNSET, FLAGS,                   \
 			{ { "0", 0 },	{ "1", 1 },  { "no", 0 }, { "yes", 1 }, \
 			  { "off", 0 }, { "on", 1 }, { "YES", 1 } },            \
 		{                                                               \
-			"", "2", "-1", "true", "01", " 1", "y"                  \
+			"", "2", "-1", "truly", "01", "o n", "y"                \
 		}                                                               \
 	}
 #define CYCLES_ROW(field, min, below)                                                          \
@@ -375,4 +375,40 @@ TEST(obsolete_cman_attributes_are_accepted_with_notice)
 	}
 	assert_rejected(parse_inside("<quorumd paranoid=\"perhaps\"/>"), 2, "paranoid=\"perhaps\"",
 			FLAGS);
+}
+
+TEST(spaces_around_numbers_and_keywords_are_ignored)
+{
+	is(parse_inside(
+		   "<totem token=\"10000 \"/>"
+		   "<quorumd label=\" a \" interval=\" 2s\" reboot=\" no \" fence=\"none \"/>"),
+	   0);
+	is(config.token_ms, 10000);
+	is(config.interval_ms, 2000);
+	assert_int_equal(config.reboot, 0);
+	is(config.fence, QD_FENCE_OFF);
+	assert_string_equal(config.label, " a ");
+	assert_rejected(parse_inside("<totem token=\"10 000\"/>"), 2, "\"10 000\" is invalid");
+}
+
+TEST(true_and_false_are_flags)
+{
+	is(parse_inside("<quorumd reboot=\"False\" allow_kill=\"TRUE\"/>"), 0);
+	is(config.reboot, 0);
+	is(config.allow_kill, 1);
+}
+
+TEST(unescaped_shell_operator_is_rejected_with_its_escape)
+{
+	static const char *const commands[][2] = {
+		{ "check 2>&1", "&amp;" }, { "a && b", "&amp;" },    { "get ?a=1&b=2", "&amp;" },
+		{ "a &b; c", "&amp;" },	   { "a &# note", "&amp;" }, { "read a < b", "&lt;" },
+	};
+	char inside[128];
+
+	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+		(void)snprintf(inside, sizeof(inside),
+			       "<quorumd>\n<heuristic program=\"%s\"/></quorumd>", commands[i][0]);
+		assert_rejected(parse_inside(inside), 3, commands[i][1]);
+	}
 }

@@ -88,7 +88,7 @@ TEST(entity_bomb_is_rejected_at_its_doctype)
 }
 
 CASE(undeclared_entity_is_rejected, NULL,
-     assert_rejected(parse_inside("<quorumd label=\"&a;\"/>"), 2, "Entity '***' not defined"))
+     assert_rejected(parse_inside("<quorumd label=\"&a;\"/>"), 2, "&amp;"))
 
 TEST(passwords_never_reach_the_error)
 {
