@@ -9,6 +9,7 @@
  */
 
 #include <assert.h>
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>
@@ -154,6 +155,22 @@ static void on_end(void *data, UNUSED const xmlChar *name, UNUSED const xmlChar 
 	b->depth--;
 }
 
+/* Record where an element has text. libxml2 reports the line on which that text ends. */
+static void on_text(void *data, const xmlChar *text, int length)
+{
+	struct build *b = data;
+	long line = b->parser->input->line;
+	int start = 0;
+
+	while (start < length && isspace(text[start]))
+		start++;
+	if (b->cc->failed || start == length || b->open->text_line)
+		return;
+	for (int i = start; i < length; i++)
+		line -= text[i] == '\n';
+	b->open->text_line = line > 0 ? (uint32_t)line : 1;
+}
+
 static void on_doctype(void *data, const xmlChar *name, UNUSED const xmlChar *external,
 		       UNUSED const xmlChar *system)
 {
@@ -222,6 +239,7 @@ static void parse(struct build *b, const char *bytes, size_t size)
 	static const xmlSAXHandler handler = {
 		.startElementNs = on_start,
 		.endElementNs = on_end,
+		.characters = on_text,
 		.internalSubset = on_doctype,
 		.serror = on_error,
 		.initialized = XML_SAX2_MAGIC,

@@ -19,11 +19,11 @@ static const struct place {
 	enum unknown unknown;
 } places[] = {
 	{ "", "cluster", NOTICED },
-	{ "cluster", "cman", ALLOWED },
+	{ "cluster", "cman", NOTICED },
 	{ "cman", "multicast", ALLOWED },
 	{ "cman", "altmulticast", ALLOWED },
-	{ "cluster", "totem", ALLOWED },
-	{ "totem", "interface", ALLOWED },
+	{ "cluster", "totem", NOTICED },
+	{ "totem", "interface", NOTICED },
 	{ "cluster", "clusternodes", NOTICED },
 	{ "clusternodes", "clusternode", NOTICED },
 	{ "clusternode", "altname", NOTICED },
@@ -156,6 +156,11 @@ static bool check_element(struct clusterconf *cc, const struct place *place,
 
 	for (const struct clusterconf_attribute *a = e->attributes; a; a = a->next)
 		good = check_attribute(cc, place, e, a) && good;
+	if (e->text_line)
+		clusterconf_warn(cc, e->text_line,
+				 "text inside <%s> is ignored; add the missing '<' of an element, "
+				 "or put the text between <!-- and -->",
+				 e->name);
 	for (const struct clusterconf_element *c = e->children; c; c = c->next) {
 		const struct place *below = find_place(e->name, c->name);
 

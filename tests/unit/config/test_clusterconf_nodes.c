@@ -319,3 +319,20 @@ TEST(excess_notices_are_replaced_by_a_summary)
 	assert_noticed(":65: <x62> ");
 	assert_noticed(": further notices were omitted");
 }
+
+TEST(misspelled_attribute_for_corosync_causes_a_notice)
+{
+	is(parse_inside("<cman expected-votes=\"3\"/>"
+			"<totem Token=\"9000\"><interface ring=\"1\"/></totem>"),
+	   0);
+	is(config.notice_count, 3);
+	assert_noticed("<totem> Token=\"***\" is unknown and is ignored");
+}
+
+TEST(element_that_has_lost_its_bracket_causes_a_warning)
+{
+	is(parse_inside("<quorumd>\n\nheuristic program=\"true\"/>\n\n</quorumd><rm>text</rm>"), 0);
+	is(config.notice_count, 1);
+	assert_true(config.notice[0].mistake);
+	assert_noticed(":4: text inside <quorumd> is ignored; add the missing '<'");
+}
