@@ -130,7 +130,11 @@ fence_agent_speaks_the_protocol() {
 	node_off 2 # without node_respawn, the node stays off
 	agent_exits_with 1 1 status n9
 	agent_exits_with 1 1 reboot
-	agent_exits_with 1 1 explode n2
+	agent_exits_with 1 1 poweroff n2
+	# Like a real agent, it reads neither option= nor nodename=, and its monitor needs the device.
+	printf 'action=explode\noption=status\nport=n1\nsock=%s\n' "$RIG_ST/power.sock" | refute node_exec 1 fence_rig 2> /dev/null
+	printf 'action=status\nnodename=n1\nsock=%s\n' "$RIG_ST/power.sock" | refute node_exec 1 fence_rig 2> /dev/null
+	printf 'action=monitor\nsock=%s\n' "$RIG_ST/absent.sock" | refute node_exec 1 fence_rig 2> /dev/null
 	: > "$RIG_ST/power-broken"
 	agent_exits_with 1 1 reboot n3
 	node_on 3
