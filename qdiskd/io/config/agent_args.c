@@ -5,8 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define ACTION_LEN 32u
-
 /* The names under which fence agents take a plug, and the address of a device. */
 #define PLUG_KEYS    "plug port domain"
 #define ADDRESS_KEYS "ip ipaddr hostname"
@@ -41,18 +39,40 @@ bool agent_args_get(const char *args, const char *keys, char *ret_value, size_t 
 	return found;
 }
 
+void agent_args_action_name(const char *args, const char *keys, char ret_name[AGENT_ACTION_LEN])
+{
+	static const char *const names[][2] = {
+		{ "reboot", "reboot reset" },
+		{ "off", "off disable poweroff" },
+		{ "on", "on enable poweron" },
+	};
+	const char *word;
+	size_t size;
+
+	/* The agents' library ignores case, trailing blanks, and quotes around a value. */
+	(void)agent_args_get(args, keys, ret_name, AGENT_ACTION_LEN);
+	word = ret_name + strspn(ret_name, " \t\"");
+	size = strlen(word);
+	while (size > 0 && strchr(" \t\r\"", word[size - 1]))
+		size--;
+	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+		if (size == 0 || qd_text_is_one_of(word, size, names[i][1])) {
+			(void)snprintf(ret_name, AGENT_ACTION_LEN, "%s", names[i][0]);
+			return;
+		}
+	}
+}
+
 enum agent_action agent_args_action(const char *args)
 {
-	char action[ACTION_LEN];
+	char name[AGENT_ACTION_LEN];
 
-	(void)agent_args_get(args, "action option", action, sizeof(action));
-	if (!action[0] || qd_text_is_one_of(action, strlen(action), "reboot"))
+	agent_args_action_name(args, AGENT_ACTION_KEYS, name);
+	if (strcmp(name, "reboot") == 0)
 		return AGENT_ACTION_REBOOT;
-	if (qd_text_is_one_of(action, strlen(action), "off disable poweroff reset"))
+	if (strcmp(name, "off") == 0)
 		return AGENT_ACTION_OFF;
-	if (qd_text_is_one_of(action, strlen(action), "on enable poweron"))
-		return AGENT_ACTION_ON;
-	return AGENT_ACTION_OTHER;
+	return strcmp(name, "on") == 0 ? AGENT_ACTION_ON : AGENT_ACTION_OTHER;
 }
 
 static bool has_line(const char *args, const char *wanted)

@@ -9,9 +9,16 @@
 
 #include "qd_config.h"
 
+/** The keys that select an action. Current agents read only the first, and some of CMAN's time only
+ * the second. */
+#define AGENT_ACTION_KEYS "action option"
+
+/** Buffer size for the name of an action, in bytes. */
+#define AGENT_ACTION_LEN 64u
+
 /** What the configured action of a device does to the node. */
 enum agent_action {
-	AGENT_ACTION_REBOOT, /* "reboot", or no action, which selects the agent's default */
+	AGENT_ACTION_REBOOT, /* "reboot", "reset", or no action, which selects the default */
 	AGENT_ACTION_OFF,    /* "off", or an older name for it */
 	AGENT_ACTION_ON,     /* "on", or an older name for it */
 	AGENT_ACTION_OTHER,  /* an action that does not fence, such as "status" */
@@ -31,6 +38,15 @@ bool agent_args_key_is(const char *line, const char *keys);
  * @return true if the parameter is present
  */
 bool agent_args_get(const char *args, const char *keys, char *ret_value, size_t size);
+
+/**
+ * Find the current name of the action that the arguments select.
+ *
+ * @param keys           the keys to look at; the last line with one of them counts
+ * @param[out] ret_name  "reboot", "off" or "on" for any spelling of these, and "reboot" if no action is
+ *                       selected; otherwise the configured value, truncated to fit
+ */
+void agent_args_action_name(const char *args, const char *keys, char ret_name[AGENT_ACTION_LEN]);
 
 /** Classify the action that the arguments select with action= or CMAN's option=. */
 enum agent_action agent_args_action(const char *args);

@@ -3,47 +3,71 @@
 #include "agent_metadata.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "agent_args.h"
-#include "clusterconf.h"
-#include "tree.h"
+#include <libxml/parser.h>
 
 /* ---- The agent's metadata ---- */
 
-/* Copy an attribute's value, truncated to the size of a name. Returns false if it is absent. */
-static bool copy(const struct clusterconf_element *e, const char *name,
-		 char ret_value[CLUSTERCONF_WORD_LEN])
+static bool is_element(const xmlNode *e, const char *name)
 {
-	const char *value = e ? clusterconf_get(e, name) : NULL;
-
-	(void)snprintf(ret_value, CLUSTERCONF_WORD_LEN, "%s", value ? value : "");
-	return value != NULL;
+	return e->type == XML_ELEMENT_NODE && xmlStrEqual(e->name, (const xmlChar *)name);
 }
 
-static bool is_true(const struct clusterconf_element *e, const char *name)
+/* Return the first element with this name among `e` and its later siblings, or NULL. */
+static const xmlNode *element_from(const xmlNode *e, const char *name)
+{
+	while (e && !is_element(e, name))
+		e = e->next;
+	return e;
+}
+
+/* Return the first child with this name, or NULL. `parent` may be NULL. */
+static const xmlNode *child(const xmlNode *parent, const char *name)
+{
+	return parent ? element_from(parent->children, name) : NULL;
+}
+
+/* Copy an attribute's value, truncated to the size of a name. Returns false if it is absent. */
+static bool copy(const xmlNode *e, const char *name, char ret_value[CLUSTERCONF_WORD_LEN])
+{
+	xmlChar *value = e ? xmlGetNoNsProp(e, (const xmlChar *)name) : NULL;
+	const bool present = value != NULL;
+
+	(void)snprintf(ret_value, CLUSTERCONF_WORD_LEN, "%s", present ? (const char *)value : "");
+	xmlFree(value);
+	return present;
+}
+
+static bool is_true(const xmlNode *e, const char *name)
 {
 	char value[CLUSTERCONF_WORD_LEN];
 
 	return copy(e, name, value) && (strcmp(value, "1") == 0 || strcmp(value, "true") == 0);
 }
 
-static int read_agent(const struct clusterconf_element *root, struct clusterconf_agent *ret)
+static void read_actions(const xmlNode *actions, struct clusterconf_agent *ret)
 {
-	for_each_child (e, clusterconf_child(root, "actions"), "action") {
+	for (const xmlNode *e = child(actions, "action"); e; e = element_from(e->next, "action")) {
 		char name[CLUSTERCONF_WORD_LEN];
 
 		(void)copy(e, "name", name);
+		qd_text_add(ret->actions, sizeof(ret->actions), "%s ", name);
 		ret->has_on |= strcmp(name, "on") == 0;
 		ret->has_reboot |= strcmp(name, "reboot") == 0;
 		ret->has_status |= strcmp(name, "status") == 0;
-		ret->has_monitor |= strcmp(name, "monitor") == 0;
 		ret->on_target |= is_true(e, "on_target");
 		ret->fabric_fencing |= is_true(e, "automatic");
 	}
-	for_each_child (e, clusterconf_child(root, "parameters"), "parameter") {
+}
+
+static int read_parameters(const xmlNode *parameters, struct clusterconf_agent *ret)
+{
+	for (const xmlNode *e = child(parameters, "parameter"); e;
+	     e = element_from(e->next, "parameter")) {
 		struct clusterconf_parameter *p = &ret->parameter[ret->count];
 
 		if (ret->count == CLUSTERCONF_PARAMETERS_MAX)
@@ -53,20 +77,33 @@ static int read_agent(const struct clusterconf_element *root, struct clusterconf
 		p->required = is_true(e, "required");
 		p->deprecated = is_true(e, "deprecated");
 		(void)copy(e, "obsoletes", p->obsoletes);
-		(void)copy(clusterconf_child(e, "getopt"), "mixed", p->option);
-		p->has_default = copy(clusterconf_child(e, "content"), "default", p->value);
+		(void)copy(child(e, "getopt"), "mixed", p->option);
+		p->has_default = copy(child(e, "content"), "default", p->value);
 		ret->count++;
 	}
 	return 0;
 }
 
+static bool declares_entities(const xmlDoc *doc)
+{
+	return doc->intSubset && (doc->intSubset->entities || doc->intSubset->pentities);
+}
+
 int clusterconf_agent(const char *xml, size_t size, struct clusterconf_agent *ret_agent)
 {
-	const struct clusterconf_element *root = clusterconf_tree_parse("", xml, size, NULL, 0);
+	/* Without XML_PARSE_NOENT and XML_PARSE_DTDLOAD, libxml2 opens no other file. */
+	const int options = XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING;
+	xmlDoc *doc = size <= INT_MAX ? xmlReadMemory(xml, (int)size, NULL, NULL, options) : NULL;
+	const xmlNode *root = doc && !declares_entities(doc) ? xmlDocGetRootElement(doc) : NULL;
+	int rc = -EBADMSG;
 
 	memset(ret_agent, 0, sizeof(*ret_agent));
-	return root && strcmp(root->name, "resource-agent") == 0 ? read_agent(root, ret_agent)
-								 : -EBADMSG;
+	if (root && is_element(root, "resource-agent")) {
+		read_actions(child(root, "actions"), ret_agent);
+		rc = read_parameters(child(root, "parameters"), ret_agent);
+	}
+	xmlFreeDoc(doc);
+	return rc;
 }
 
 /* ---- The configured parameters ---- */
@@ -122,6 +159,43 @@ static bool takes(const struct clusterconf_agent *agent, const char *line)
 			return true;
 	}
 	return false;
+}
+
+static bool lists(const struct clusterconf_agent *agent, const char *action)
+{
+	return qd_text_is_one_of(action, strlen(action), agent->actions);
+}
+
+bool clusterconf_agent_takes_action(const struct clusterconf_agent *agent)
+{
+	return takes(agent, "action");
+}
+
+bool clusterconf_agent_obeys(const struct clusterconf_agent *agent, const char *action)
+{
+	return clusterconf_agent_takes_action(agent) && lists(agent, action);
+}
+
+bool clusterconf_agent_rejects(const struct clusterconf_agent *agent, const char *args,
+			       bool shares_method, char ret_action[AGENT_ACTION_LEN])
+{
+	const enum agent_action action = agent_args_action(args);
+	char stated[2];
+
+	/* A list that lacks the action which has printed it is incomplete. */
+	if (!lists(agent, "metadata"))
+		return false;
+
+	/* A failure to turn the node on again does not undo the fencing. */
+	if (action == AGENT_ACTION_ON)
+		return false;
+	if (action == AGENT_ACTION_REBOOT && shares_method)
+		args = "action=off";
+	else if (action == AGENT_ACTION_REBOOT &&
+		 !agent_args_get(args, "action", stated, sizeof(stated)))
+		return false; /* the agent takes its default action */
+	agent_args_action_name(args, AGENT_ACTION_KEYS, ret_action);
+	return !lists(agent, ret_action);
 }
 
 bool clusterconf_agent_ignores_action(const struct clusterconf_agent *agent)

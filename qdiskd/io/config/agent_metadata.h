@@ -12,6 +12,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "agent_args.h"
+
 /** The script through which every fence agent is run. */
 #define QDISK_AGENT "qdisk-run-agent"
 
@@ -19,6 +21,8 @@
 #define CLUSTERCONF_PARAMETERS_MAX 256u
 /** Buffer size for a parameter's name, option or default value, in bytes. */
 #define CLUSTERCONF_WORD_LEN 64u
+/** Buffer size for the names of all actions of one agent, in bytes. */
+#define CLUSTERCONF_ACTIONS_LEN 512u
 
 /** One <parameter> of the metadata. */
 struct clusterconf_parameter {
@@ -31,21 +35,39 @@ struct clusterconf_parameter {
 
 /** The metadata of one agent. The structure is large, and the caller allocates it. */
 struct clusterconf_agent {
-	unsigned count;					  /* number of entries in `parameter` */
-	bool has_on, has_reboot, has_status, has_monitor; /* the actions that it lists */
-	bool on_target;	     /* one of its actions must run on the node itself */
+	unsigned count;			       /* number of entries in `parameter` */
+	char actions[CLUSTERCONF_ACTIONS_LEN]; /* the actions that it lists, separated by spaces */
+	bool has_on, has_reboot, has_status;   /* these are among them */
+	bool on_target;			       /* one of its actions must run on the node itself */
 	bool fabric_fencing; /* the node stays up and needs unfencing (automatic="1") */
 	struct clusterconf_parameter parameter[CLUSTERCONF_PARAMETERS_MAX];
 };
 
 /**
- * Parse an agent's metadata. A document type declaration is rejected, so no entity is expanded and
- * no other file is read.
+ * Parse an agent's metadata. It may have a document type, which is not loaded, but it may not declare
+ * entities. No other file is read.
  *
  * @return 0, -EBADMSG if the text is not well-formed agent metadata, or -E2BIG if it has too many
  *         parameters
  */
 int clusterconf_agent(const char *xml, size_t size, struct clusterconf_agent *ret_agent);
+
+/** Return true if the agent declares the parameter "action". */
+bool clusterconf_agent_takes_action(const struct clusterconf_agent *agent);
+
+/** Return true if the agent declares both the parameter "action" and this action. Any other agent may
+ * fence when it gets the request, so this must hold for every query. */
+bool clusterconf_agent_obeys(const struct clusterconf_agent *agent, const char *action);
+
+/**
+ * Return true if the metadata shows that the agent lacks the action with which a device would fence.
+ *
+ * @param args             the device's key=value lines
+ * @param shares_method    its method has other devices, so that "off" replaces a reboot
+ * @param[out] ret_action  the missing action, if true is returned
+ */
+bool clusterconf_agent_rejects(const struct clusterconf_agent *agent, const char *args,
+			       bool shares_method, char ret_action[AGENT_ACTION_LEN]);
 
 /** Return true if the agent has the old parameter "option" instead of "action". Such an agent would
  * take a request for its status as one for its default action, which is to fence. */

@@ -222,6 +222,10 @@ static void agent_read(struct agents *a, struct agent *g)
 		finding_report(a, METADATA, remedy, NOT_TESTED, g->name);
 	else
 		g->known = true;
+	if (g->known && !clusterconf_agent_takes_action(&g->metadata))
+		finding_report(a, METADATA,
+			       "if the agent obeys action=, add that parameter to its metadata",
+			       NOT_TESTED, g->name);
 }
 
 /* Record the current <fencedevice> as checked. Returns true if this is its first use. */
@@ -283,6 +287,19 @@ static void delay_check(struct agents *a)
 			"the parameter delay postpones the recovery, but the quorum disk decides which node survives a partition");
 }
 
+static void action_check(struct agents *a, const struct agent *g)
+{
+	char action[AGENT_ACTION_LEN];
+
+	if (a->use.method &&
+	    clusterconf_agent_rejects(&g->metadata, qd_config_text(&a->config, a->use.device->args),
+				      a->use.method->device_count > 1, action))
+		finding_report(
+			a, ACTION,
+			"remove the device's action; an agent without the action off needs a method of its own",
+			"%.60s does not have the action %s", g->name, action);
+}
+
 static void device_check(struct agents *a)
 {
 	struct agent *g = agent_of(a);
@@ -302,6 +319,7 @@ static void device_check(struct agents *a)
 		agent_read(a, g);
 	if (!g->known)
 		return;
+	action_check(a, g);
 	if (g->metadata.fabric_fencing && !a->use.node->unfence_count)
 		finding_report(
 			a, UNFENCE,

@@ -50,6 +50,12 @@ const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s,
 	s->metadata_source = source;
 	(void)snprintf(s->metadata_agent, sizeof(s->metadata_agent), "%s", agent);
 	memset(&s->metadata, 0, sizeof(s->metadata));
+
+	/* The name of a Linux-HA plugin would be taken for a path below the working directory. */
+	s->metadata_status = AGENT_NOT_FOUND;
+	if (source == FENCE_IN_CIB && strchr(agent, '/'))
+		return &s->metadata;
+	s->metadata_status = -1;
 	command.output = malloc(METADATA_MAX);
 	if (!command.output)
 		return &s->metadata;
@@ -147,11 +153,11 @@ uint64_t fence_agent_timeout_ms(struct fence_session *s, const char *agent, cons
 
 /* ---- Running an agent ---- */
 
-/* Return a copy of `args` without the lines that have one of `keys`, followed by "KEY=VALUE". The
- * caller frees it. Return NULL if there is no memory. */
-static char *args_replace(const char *args, const char *keys, const char *key, const char *value)
+/* Return a copy of `args` without the lines that have one of `keys`, followed by the lines in `more`.
+ * The caller frees it. Return NULL if there is no memory. */
+static char *args_replace(const char *args, const char *keys, const char *more)
 {
-	size_t size = strlen(args) + strlen(key) + strlen(value) + sizeof("\n=\n"), used = 0;
+	size_t size = strlen(args) + strlen(more) + sizeof("\n"), used = 0;
 	char *text = malloc(size);
 
 	if (!text)
@@ -161,21 +167,60 @@ static char *args_replace(const char *args, const char *keys, const char *key, c
 			used += (size_t)snprintf(text + used, size - used, "%.*s\n",
 						 (int)strcspn(line, "\n"), line);
 	}
-	(void)snprintf(text + used, size - used, "%s=%s\n", key, value);
+	(void)snprintf(text + used, size - used, "%s", more);
 	return text;
 }
 
-/* Return the keys of the lines in `args` that must not accompany this action. */
-static const char *keys_to_drop(const char *args, const char *action)
+/* Return true if an agent that reads only this key would take `args` as a request for `action`. */
+static bool key_selects(const char *args, const char *key, const char *action)
 {
-	/* A delay only staggers fencing, so it is dropped for every other action. */
-	if (strcmp(action, "off") == 0)
-		return "action option";
+	char name[AGENT_ACTION_LEN];
 
-	/* Without its option="on", a script that reads only that key would fence the node. */
-	if (strcmp(action, "on") == 0 && agent_args_action(args) == AGENT_ACTION_ON)
-		return "action delay";
-	return "action option delay";
+	agent_args_action_name(args, key, name);
+	return strcmp(name, action) == 0;
+}
+
+/* Current agents reject the old names of the actions, but a script may know only those. */
+static bool has_outdated_name(struct fence_session *s, const char *agent, const char *args,
+			      const char *action)
+{
+	char stated[AGENT_ACTION_LEN];
+
+	return agent_args_get(args, "action", stated, sizeof(stated)) &&
+	       strcmp(stated, action) != 0 &&
+	       clusterconf_agent_obeys(fence_agent_metadata(s, FENCE_IN_CONF, agent), action);
+}
+
+/*
+ * Return the input that requests `action`, or the configured action if that is NULL. The caller frees
+ * it. Return NULL if there is no memory.
+ *
+ * An agent reboots unless it finds the key that it knows. Current agents know only action=, and a
+ * script may know only option=, so neither key may select anything else.
+ */
+static char *input_make(struct fence_session *s, const char *agent, const char *args,
+			const char *action)
+{
+	char configured[AGENT_ACTION_LEN], drop[sizeof("action option delay ")] = "";
+	char more[2 * (sizeof("action=\n") + AGENT_ACTION_LEN)] = "";
+	const char *name = action ? action : configured;
+
+	agent_args_action_name(args, AGENT_ACTION_KEYS, configured);
+	if (action || !key_selects(args, "action", name) ||
+	    has_outdated_name(s, agent, args, name)) {
+		qd_text_add(drop, sizeof(drop), "action ");
+		qd_text_add(more, sizeof(more), "action=%s\n", name);
+	}
+	if (!key_selects(args, "option", name)) {
+		qd_text_add(drop, sizeof(drop), "option ");
+		if (!clusterconf_agent_takes_action(fence_agent_metadata(s, FENCE_IN_CONF, agent)))
+			qd_text_add(more, sizeof(more), "option=%s\n", name);
+	}
+
+	/* A delay only staggers fencing, so it is dropped for every other action. */
+	if (action && strcmp(action, "off") != 0)
+		qd_text_add(drop, sizeof(drop), "delay");
+	return args_replace(args, drop, more);
 }
 
 /* Return true if the agent would connect to corosync although it must not; see ipc_owner.h. The agent
@@ -200,20 +245,17 @@ static bool lacks_corosync(const char *agent, const char *args, struct runner_jo
 int fence_agent_run(struct fence_session *s, const char *agent, const char *args,
 		    const char *action, struct runner_job *command)
 {
-	char *replaced =
-		action ? args_replace(args, keys_to_drop(args, action), "action", action) : NULL;
+	char *input = input_make(s, agent, args, action);
 	const struct cib *cib;
 	uint64_t limit_ms;
 
 	*command = (struct runner_job){ .result = { .end = RUNNER_LOST, .output = "" } };
-	if ((action && !replaced) || lacks_corosync(agent, args, command)) {
-		free(replaced);
+	if (!input || lacks_corosync(agent, args, command)) {
+		free(input);
 		return -1;
 	}
-	agent_start(
-		s, command,
-		(struct runner_command){ .args = { agent }, .input = action ? replaced : args });
-	free(replaced);
+	agent_start(s, command, (struct runner_command){ .args = { agent }, .input = input });
+	free(input);
 
 	/* The metadata and the CIB are read while the agent runs, so that they do not delay it. */
 	limit_ms = fence_agent_timeout_ms(s, agent, args);
@@ -226,7 +268,8 @@ int fence_agent_run(struct fence_session *s, const char *agent, const char *args
 static enum fence_status status_run(struct fence_session *s, const char *agent, const char *args,
 				    char ret_error[RUNNER_TAIL + 1])
 {
-	const bool has_status = fence_agent_metadata(s, FENCE_IN_CONF, agent)->has_status;
+	const bool has_status =
+		clusterconf_agent_obeys(fence_agent_metadata(s, FENCE_IN_CONF, agent), "status");
 	struct runner_job command;
 	int code = fence_agent_run(s, agent, args, has_status ? "status" : "monitor", &command);
 
@@ -249,11 +292,12 @@ static enum fence_status status_run_per_disk(struct fence_session *s, const char
 	const char *disk;
 
 	while (status == FENCE_STATUS_ON && (disk = strsep(&disks, ", "))) {
-		char *one_disk;
+		char line[sizeof("devices=\n") + QD_FENCE_ARGS_MAX], *one_disk;
 
 		if (!disk[0])
 			continue;
-		one_disk = args_replace(args, "devices", "devices", disk);
+		(void)snprintf(line, sizeof(line), "devices=%s\n", disk);
+		one_disk = args_replace(args, "devices", line);
 		status = one_disk ? status_run(s, agent, one_disk, ret_error) : FENCE_STATUS_FAILED;
 		free(one_disk);
 	}
@@ -264,6 +308,8 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
 				     char ret_error[RUNNER_TAIL + 1])
 {
 	const struct clusterconf_agent *metadata = fence_agent_metadata(s, FENCE_IN_CONF, agent);
+	const bool can_be_asked = clusterconf_agent_obeys(metadata, "status") ||
+				  clusterconf_agent_obeys(metadata, "monitor");
 	char disks[QD_FENCE_ARGS_MAX];
 
 	ret_error[0] = '\0';
@@ -273,14 +319,13 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
 	}
 
 	if (s->metadata_status != AGENT_SUCCESS && s->metadata_status != AGENT_UNKNOWN &&
-	    !metadata->has_status && !metadata->has_monitor) {
+	    !can_be_asked) {
 		(void)snprintf(ret_error, RUNNER_TAIL + 1,
 			       "the agent hung or failed when it was asked for its metadata");
 		return FENCE_STATUS_FAILED;
 	}
 
-	/* An agent that does not list either action may ignore the action and fence the node. */
-	if (!metadata->has_status && !metadata->has_monitor)
+	if (!can_be_asked)
 		return FENCE_STATUS_UNSUPPORTED;
 
 	(void)agent_args_get(args, "devices", disks, sizeof(disks));

@@ -226,15 +226,34 @@ static bool method_needs_a_crash(const struct fence_session *s,
 	return false;
 }
 
+/* Return true, and describe the fault, if an agent would reject the request to fence. */
+static bool method_is_rejected(struct fence_session *s, const struct qd_fence_method *method,
+			       char ret_fault[FENCE_MSG_LEN])
+{
+	for (uint32_t i = 0; i < method->device_count; i++) {
+		const char *agent = qd_config_text(s->task.config, method->device[i].agent);
+		const char *args = qd_config_text(s->task.config, method->device[i].args);
+		char action[AGENT_ACTION_LEN];
+
+		if (!clusterconf_agent_rejects(fence_agent_metadata(s, FENCE_IN_CONF, agent), args,
+					       method->device_count > 1, action))
+			continue;
+		(void)snprintf(ret_fault, FENCE_MSG_LEN, "%.60s does not have the action %s", agent,
+			       action);
+		return true;
+	}
+	return false;
+}
+
 static enum fence_outcome method_check(struct fence_session *s, uint32_t index,
 				       const struct qd_fence_method *method)
 {
-	static const char fault[] = "FAILS: none of its devices reboots or turns off the node";
+	char fault[FENCE_MSG_LEN] = "none of its devices reboots or turns off the node";
 
-	if (method_can_fence(s, method))
+	if (method_can_fence(s, method) && !method_is_rejected(s, method, fault))
 		return FENCE_SUCCEEDED;
-	fence_log(s, FENCE_MSG_STEP, "%s: method %u %s", s->task.name, index, fault);
-	fence_log(s, FENCE_MSG_PROBLEM, "method %u %s", index, fault);
+	fence_log(s, FENCE_MSG_STEP, "%s: method %u FAILS: %s", s->task.name, index, fault);
+	fence_log(s, FENCE_MSG_PROBLEM, "method %u FAILS: %s", index, fault);
 	return FENCE_FAILED;
 }
 

@@ -233,19 +233,28 @@ static bool devices_list(struct examination *x)
 	return complete;
 }
 
-/* An agent that does not list the action "status" may ignore the action and fence the node. Other
- * types are Linux-HA plugins, which all have that action. */
+/* Pacemaker runs any installed program as an agent, whatever its name. Any other type can only be a
+ * Linux-HA plugin, for which a query is the same request as Pacemaker's monitor. */
+static bool is_plugin(struct examination *x, const struct cib_device *device)
+{
+	return !device->type_is_path && strncmp(device->agent, "fence_", strlen("fence_")) != 0 &&
+	       fence_agent_missing(x->s, FENCE_IN_CIB, device->agent);
+}
+
 static bool can_be_asked(struct examination *x, struct device *device)
 {
 	const char *agent = agent_of(device);
 
-	if (device->hint && (strncmp(agent, "fence_", strlen("fence_")) != 0 ||
-			     fence_agent_metadata(x->s, FENCE_IN_CIB, agent)->has_status))
+	if (device->hint &&
+	    (is_plugin(x, device->hint) ||
+	     clusterconf_agent_obeys(fence_agent_metadata(x->s, FENCE_IN_CIB, agent), "status")))
 		return true;
-	if (device->hint && fence_agent_missing(x->s, FENCE_IN_CIB, agent))
+	if (device->hint && !device->hint->type_is_path &&
+	    fence_agent_missing(x->s, FENCE_IN_CIB, agent))
 		device_set(device, FAILS, "FAILS: the agent is not installed");
 	else
-		device_set(device, UNTESTED, "NOT TESTED: its agent lists no status action");
+		device_set(device, UNTESTED,
+			   "NOT TESTED: its agent is not known to have a status action");
 	return false;
 }
 

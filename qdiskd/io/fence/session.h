@@ -118,7 +118,7 @@ enum fence_status {
 	FENCE_STATUS_ON,
 	FENCE_STATUS_OFF,
 	FENCE_STATUS_REACHABLE,	  /* the agent has no status action, and its monitor succeeded */
-	FENCE_STATUS_UNSUPPORTED, /* the agent is not known to have either, and was not run */
+	FENCE_STATUS_UNSUPPORTED, /* the agent is not known to obey either, and was not run */
 	FENCE_STATUS_FAILED,
 };
 
@@ -149,7 +149,8 @@ uint64_t fence_agent_timeout_ms(struct fence_session *s, const char *agent, cons
  * Run an agent of cluster.conf until it ends or times out. The limit is fence_agent_timeout_ms(), or
  * the longest of Pacemaker's fencing timeouts if that is longer.
  *
- * @param action        replaces the action in `args`; NULL keeps it
+ * @param action        replaces the action in `args`; NULL requests that action, in the form that the
+ *                      agent understands
  * @param[out] command  how the agent ended
  * @return the agent's exit status, or -1 if it did not exit by itself
  */

@@ -524,6 +524,7 @@ static void device_read(const struct clusterconf_element *top, const struct prim
 
 	name_copy(device->id, clusterconf_get(p->own, "id"), "?");
 	name_copy(device->agent, type && is_agent(type) ? type : NULL, "?");
+	device->type_is_path = type && strchr(type, '/') && !is_agent(type);
 	parameters_read(p->own, device);
 	parameters_read(p->template, device);
 	device->edit_restarts = cib_edit_restarts(cib, p->own);

@@ -52,6 +52,7 @@ struct cib_device {
 	char agent[QD_NODE_NAME_LEN];	/* such as fence_ipmilan; "?" if the type is no agent */
 	char address[QD_NODE_NAME_LEN]; /* its parameter ip or ipaddr; "" if it has none */
 	qd_mask targets;		/* the nodes that it may fence */
+	bool type_is_path; /* `agent` is "?" because the type may lead to a program anywhere */
 	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */
 	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
 	bool aptpl;    /* it has the parameter aptpl */

@@ -13,7 +13,7 @@ command -v jq > /dev/null || skip_all "jq is not installed"
 # agents below are overlaid on /usr/sbin when the tool runs.
 metadata() {
 	local p
-	echo '<resource-agent name="x"><parameters>'
+	echo '<resource-agent name="x"><parameters><parameter name="action"/>'
 	for p; do echo "<parameter name=\"${p%:*}\" required=\"${p#*:}\"><getopt mixed=\"--${p%:*}\"/></parameter>"; done
 	echo '</parameters></resource-agent>'
 }
@@ -34,7 +34,7 @@ agents_make() {
 	agent_make needy "cat '$tmp/needy.xml'"
 	metadata passwd:0 devices:0 | sed 's|</res|<actions><action name="on" on_target="1" automatic="1"/></actions>&|' > "$tmp/storage.xml"
 	agent_make storage "cat '$tmp/storage.xml'"
-	agent_make ignorant "echo '<resource-agent/>'"
+	agent_make ignorant "echo '<resource-agent><parameters><parameter name=\"action\"/></parameters></resource-agent>'"
 	agent_make silent 'exit 0'
 	agent_make loud 'yes "<parameter/>" | head -c 50000000'
 	agent_make torn "head -c 60 '$tmp/good.xml'"
@@ -42,7 +42,7 @@ agents_make() {
 	agent_make plain 'exit 0'
 	# This agent supports the status action, and records its input and environment.
 	# shellcheck disable=SC2016 # expanded in the agent
-	agent_make bmc '[ "$*" != "-o metadata" ] || { echo "<resource-agent><actions><action name=\"status\"/></actions></resource-agent>"; exit; }
+	agent_make bmc '[ "$*" != "-o metadata" ] || { echo "<resource-agent><parameters><parameter name=\"action\"/></parameters><actions><action name=\"status\"/></actions></resource-agent>"; exit; }
 		cat > "'"$tmp"'/given"; env > "'"$tmp"'/env"; grep -qx "passwd=s3cret" "'"$tmp"'/given" || exit 3
 		cat "'"$tmp"'/says"; exit "$(cat "'"$tmp"'/status")"'
 	sed 's|status\\"|monitor\\"|' "$tmp/sbin/fence_bmc" > "$tmp/sbin/fence_dump"
@@ -374,6 +374,10 @@ only_turns_on() {
 	label_lun && conf "$dev" && sed -i 's|<device name="d"|& action="on"|' "$tmp/conf" &&
 		checked 1 --json -c "$tmp/conf" && [[ " $(names)" == *" fence-action "* ]]
 }
+lacks_the_action() {
+	label_lun && agent=fence_kdump conf "$dev" && sed -i 's|<device name="d"|& action="reboot"|' "$tmp/conf" &&
+		checked 1 --json -c "$tmp/conf" && grep -q 'fence_kdump does not have the action reboot' "$tmp/out"
+}
 missing() { agent_finds 1 agent-missing "agent fence_nobody is not in /usr/sbin" fence_nobody; }
 not_executable() { agent_finds 1 agent-missing "agent fence_plain cannot be executed" fence_plain; }
 silent() { agent_finds 0 agent-metadata "fence_silent -o metadata' printed nothing" fence_silent; }
@@ -477,7 +481,7 @@ script_is_untested() {
 		grep -qx 'it is NOT KNOWN whether n2 can be fenced' "$tmp/out" && [ ! -e "$tmp/shots" ]
 }
 old_option() {
-	metadata option:0 > "$tmp/old.xml"
+	metadata port:0 | sed 's/"action"/"option"/' > "$tmp/old.xml"
 	agent_make old "cat '$tmp/old.xml'"
 	agent_finds 0 agent-metadata "fence_old is not known to obey the action" fence_old
 }
@@ -661,6 +665,7 @@ check fence_scsi_without_aptpl_is_a_warning volatile_keys
 check method_cycle_is_a_warning method_cycle
 check check_reports_host_settings_that_break_fencing host_settings
 check check_fails_for_fence_method_that_only_powers_on only_turns_on
+check agent_that_lacks_the_configured_action_is_an_error lacks_the_action
 check check_warns_of_two_nodes_with_the_same_plug device_warns 'port="1"' 'notice: .*the same plug'
 check check_warns_of_a_delay_in_cluster_conf device_warns 'delay="15"' 'fence-delay: '
 check check_reports_missing_agent missing

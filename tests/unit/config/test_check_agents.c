@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "../test.h"
 
@@ -185,8 +187,55 @@ TEST(malformed_metadata_is_rejected)
 			 -EBADMSG);
 }
 
-/* A DTD would allow an entity expansion attack ("billion laughs") or the reading of other files. */
-TEST(metadata_with_doctype_is_rejected)
+TEST(metadata_may_have_a_document_type)
+{
+	is(parse_metadata(
+		   "<?xml version=\"1.0\"?>\n<!DOCTYPE resource-agent SYSTEM \"ra-api-1.dtd\">\n"
+		   "<resource-agent><actions><action name=\"status\"/></actions></resource-agent>"),
+	   0);
+	assert_true(agent.has_status);
+}
+
+/* If the file were loaded, its default would name the action. */
+TEST(document_type_is_not_loaded)
+{
+	static const char dtd[] = "<!ATTLIST action name CDATA \"status\">";
+	const int fd = memfd_create("dtd", MFD_CLOEXEC);
+	char xml[256];
+
+	is(write(fd, dtd, strlen(dtd)), strlen(dtd));
+	(void)snprintf(xml, sizeof(xml),
+		       "<!DOCTYPE resource-agent SYSTEM \"/proc/self/fd/%d\">"
+		       "<resource-agent><actions><action/></actions></resource-agent>",
+		       fd);
+	is(parse_metadata(xml), 0);
+	(void)close(fd);
+	assert_false(agent.has_status);
+}
+
+/* Return the action that an agent with these actions would reject, or "". */
+static const char *rejected(const char *actions, const char *args, bool shares_method)
+{
+	static char action[AGENT_ACTION_LEN];
+
+	(void)snprintf(agent.actions, sizeof(agent.actions), "%s", actions);
+	return clusterconf_agent_rejects(&agent, args, shares_method, action) ? action : "";
+}
+
+TEST(action_is_rejected_if_a_complete_list_lacks_it)
+{
+	assert_string_equal(rejected("on off metadata", "action=reboot\n", false), "reboot");
+	assert_string_equal(rejected("on off metadata", "action=reboot\n", true), "");
+	assert_string_equal(rejected("on off metadata", "option=reboot\n", false), "");
+	assert_string_equal(rejected("on off metadata", "action=poweroff\n", false), "");
+	assert_string_equal(rejected("on off metadata", "option=of\n", true), "of");
+	assert_string_equal(rejected("reboot metadata", "", true), "off");
+	assert_string_equal(rejected("reboot metadata", "action=on\n", true), "");
+	assert_string_equal(rejected("reboot", "action=off\n", false), "");
+}
+
+/* Entities would allow an entity expansion attack ("billion laughs") or the reading of other files. */
+TEST(metadata_with_entities_is_rejected)
 {
 	assert_int_equal(
 		parse_metadata(
@@ -201,9 +250,9 @@ TEST(metadata_depth_and_parameter_count_are_limited)
 	size_t used;
 
 	used = (size_t)snprintf(xml, sizeof(xml), "<resource-agent>");
-	for (int i = 0; i < 100; i++)
+	for (int i = 0; i < 1000; i++)
 		used += (size_t)snprintf(xml + used, sizeof(xml) - used, "<a>");
-	for (int i = 0; i < 100; i++)
+	for (int i = 0; i < 1000; i++)
 		used += (size_t)snprintf(xml + used, sizeof(xml) - used, "</a>");
 	(void)snprintf(xml + used, sizeof(xml) - used, "</resource-agent>");
 	assert_int_equal(parse_metadata(xml), -EBADMSG);

@@ -19,9 +19,9 @@
 #define WAIT_LIMIT_MS 60000u
 
 /* A script's reply to the action "metadata", with these actions. */
-#define METADATA(actions)                                                 \
-	"echo '<resource-agent name=\"x\"><parameters/><actions>" actions \
-	"</actions></resource-agent>'"
+#define METADATA(actions)                                                                        \
+	"echo '<resource-agent name=\"x\"><parameters><parameter name=\"action\"/></parameters>" \
+	"<actions>" actions "</actions></resource-agent>'"
 #define ACTION(name)  "<action name=\"" name "\"/>"
 #define POWER_ACTIONS ACTION("on") ACTION("off") ACTION("reboot") ACTION("status")
 

@@ -55,9 +55,51 @@ TEST(explicit_off_actions_run_before_explicit_on_actions, agents_setup)
 	assert_int_equal(
 		fence_2("psu=1\naction=off,psu=1\naction=on,psu=2\noption=off,psu=2\noption=on"),
 		QD_FENCE_SUCCESS);
-	assert_string_equal(calls(),
-			    "psu=1 action=off nodename=n2 n2/2\npsu=2 option=off nodename=n2 n2/2\n"
-			    "psu=1 action=on nodename=n2 n2/2\npsu=2 option=on nodename=n2 n2/2\n");
+	assert_string_equal(
+		calls(),
+		"psu=1 action=off nodename=n2 n2/2\npsu=2 option=off nodename=n2 action=off n2/2\n"
+		"psu=1 action=on nodename=n2 n2/2\npsu=2 option=on nodename=n2 action=on n2/2\n");
+}
+
+/* Return what the agent of a method's only device receives. */
+static const char *input_for(const char *device)
+{
+	config.node_count = 0;
+	memset(config.node, 0, sizeof(config.node));
+	plan(&config, 2, device);
+	file("calls", 0644, "");
+	(void)fence_methods(session_for(2));
+	return calls();
+}
+
+TEST(agent_gets_the_current_name_of_the_action, agents_setup)
+{
+	assert_string_equal(input_for("a=1\naction=poweroff"), OFF("a=1"));
+	assert_string_equal(input_for("a=1\naction=Disable "), OFF("a=1"));
+	assert_string_equal(input_for("option=poweroff"), OFF("option=poweroff"));
+	assert_string_equal(input_for("action=reset"), "nodename=n2 action=reboot n2/2\n");
+	assert_string_equal(input_for("action="), "nodename=n2 action=reboot n2/2\n");
+	has(input_for("a=1,a=2\naction=poweron"), ON("a=2"));
+}
+
+/* The default of a storage agent is "off", and it rejects "reboot". */
+CASE(option_reboot_leaves_the_agent_its_default, agents_setup,
+     assert_string_equal(input_for("san=1\noption=reboot"),
+			 "san=1 option=reboot nodename=n2 n2/2\n"))
+
+TEST(last_of_action_and_option_decides, agents_setup)
+{
+	assert_string_equal(input_for("action=on\noption=off"), OFF("option=off"));
+	assert_string_equal(input_for("option=on\naction=off"), "action=off nodename=n2 n2/2\n");
+}
+
+CASE(option_status_does_not_reboot, agents_setup,
+     has(input_for("option=status,a=1"), "option=status nodename=n2 action=status n2/2\n"))
+
+TEST(two_supplies_are_not_cycled_in_turn_for_another_spelling_of_reboot, agents_setup)
+{
+	assert_string_equal(input_for("psu=1\naction=reset,psu=2\naction=reboot "),
+			    OFF("psu=1") OFF("psu=2") ON("psu=1") ON("psu=2"));
 }
 
 /* The node has lost power, so fencing has succeeded even though one outlet stays off. */

@@ -121,6 +121,41 @@ TEST(script_without_a_declaration_is_queried, one_bmc)
 	has(calls(), "query bmc");
 }
 
+/* Return true if the test asks a device of this type for the node's status. */
+static bool is_queried(const char *type)
+{
+	char device[512];
+
+	(void)snprintf(device, sizeof(device), DEVICE("pdu", "%s", FOR("n2")), type);
+	cluster(device, "pdu", "");
+	file("calls", 0644, "");
+	(void)test();
+	return strstr(calls(), "query pdu") != NULL;
+}
+
+/* The type must be the name of a program in /usr/sbin. The test's own directory comes first in PATH. */
+TEST(script_of_any_name_is_queried_only_if_it_lists_status, setup)
+{
+	file("chroot", 0755, "#!/bin/sh\n" METADATA(ACTION("reboot") ACTION("monitor")));
+	assert_false(is_queried("chroot"));
+	has(notes, "pdu (chroot) NOT TESTED");
+	file("chroot", 0755, "#!/bin/sh\n" METADATA(POWER_ACTIONS));
+	assert_true(is_queried("chroot"));
+}
+
+TEST(script_without_the_parameter_action_is_not_queried, setup)
+{
+	file("fence_test", 0755,
+	     "#!/bin/sh\necho '<resource-agent><actions>" POWER_ACTIONS
+	     "</actions></resource-agent>'");
+	assert_false(is_queried("fence_test"));
+}
+
+CASE(type_that_is_a_path_is_not_queried, setup, assert_false(is_queried("../local/bin/pdu")),
+     has(notes, "pdu (?) NOT TESTED"))
+CASE(linux_ha_plugins_are_queried, setup, assert_true(is_queried("external/ipmi")),
+     assert_true(is_queried("apcmaster")))
+
 /* ---- Levels ---- */
 
 TEST(devices_of_all_levels_are_asked_through_the_fencer, bmc_and_two_pdus)

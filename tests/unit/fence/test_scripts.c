@@ -77,6 +77,25 @@ TEST(declared_wrapper_of_an_agent_that_reads_only_option_is_not_asked_for_the_st
 	lacks(calls(), "action=status");
 }
 
+TEST(script_that_declares_neither_action_nor_option_is_not_asked_for_the_status, with_methods)
+{
+	script(POWER_WITH(PARAMETER("port")));
+	is(fence_test(session_for(2)), FENCE_UNDEFINED);
+	is(fence_probe_device(session_for(2)), FENCE_SUCCEEDED);
+	has(calls(), "[-o metadata] action=metadata option=metadata\n");
+	lacks(calls(), "site=1");
+}
+
+TEST(method_fails_the_test_if_its_agent_lacks_the_action, setup)
+{
+	script(METADATA(ACTION("reboot") ACTION("status") ACTION("metadata")));
+	plan(&config, 2, "site=1");
+	is(fence_test(session_for(2)), FENCE_SUCCEEDED);
+	plan(&config, 3, "site=1,site=2");
+	is(fence_test(session_for(3)), FENCE_FAILED);
+	has(notes, "n3: method 0 FAILS: fence_site does not have the action off\n");
+}
+
 TEST(every_request_has_its_action_on_stdin, with_methods)
 {
 	script(DECLARATION WRAPPED);
@@ -126,6 +145,22 @@ TEST(unknown_scripts_in_one_method_are_run_only_to_fence, setup)
 	plan(&config, 2, "site=1,site=2");
 	is(fence_methods(session_for(2)), FENCE_SUCCEEDED);
 	lacks(calls(), "metadata");
+}
+
+/* A script that missed the request for "off" would cycle one power supply after the other. */
+TEST(unknown_script_gets_the_action_under_both_keys, setup)
+{
+	plan(&config, 2, "site=1,site=2\noption=off");
+	is(fence_methods(session_for(2)), FENCE_SUCCEEDED);
+	assert_string_equal(calls(), "[] site=1 nodename=n2 action=off option=off\n"
+				     "[] site=2 option=off nodename=n2 action=off\n");
+}
+
+TEST(unknown_script_keeps_its_own_name_of_the_action, setup)
+{
+	plan(&config, 2, "site=1\naction=poweroff");
+	is(fence_methods(session_for(2)), FENCE_SUCCEEDED);
+	assert_string_equal(calls(), "[] site=1 action=poweroff nodename=n2 option=off\n");
 }
 
 TEST(agent_that_cannot_run_is_not_assumed_to_work, with_methods)
