@@ -5,6 +5,7 @@
  * Output and exit codes are those of CMAN's fence_node, which also wrote everything to stderr. The
  * methods are run by the same code that qdiskd uses.
  */
+#include <arpa/inet.h>
 #include <errno.h>
 #include <getopt.h>
 #include <stdbool.h>
@@ -72,6 +73,58 @@ static bool cluster_query(struct job *job)
 	return good;
 }
 
+/* ---- The node ---- */
+
+/* Return true if `label` is the host name `name` up to its first dot. An address has no such form. */
+static bool is_short_form(const char *label, const char *name)
+{
+	const size_t size = strcspn(name, ".");
+	struct in_addr address;
+
+	return strlen(label) == size && strncasecmp(label, name, size) == 0 &&
+	       inet_pton(AF_INET, name, &address) != 1;
+}
+
+static bool is_same_host(const char *a, const char *b)
+{
+	return a[0] && (strcasecmp(a, b) == 0 || is_short_form(a, b) || is_short_form(b, a));
+}
+
+static bool node_is_called(const struct qd_config *config, const struct qd_config_node *node,
+			   const char *name)
+{
+	for (uint32_t i = 0; i < node->altname_count; i++) {
+		if (is_same_host(qd_config_text(config, node->altname[i]), name))
+			return true;
+	}
+	return is_same_host(node->name, name) ||
+	       is_same_host(qd_config_text(config, node->address), name);
+}
+
+/* Replace another name of a node with the one in cluster.conf. Return false, and print the reason, if
+ * it could mean several nodes. */
+static bool name_resolve(struct job *job, const struct qd_config *config)
+{
+	const struct qd_config_node *found = NULL;
+
+	if (qd_config_node_named(config, job->node))
+		return true;
+	for (const struct qd_config_node *n = config->node; n < config->node + config->node_count;
+	     n++) {
+		if (!node_is_called(config, n, job->node))
+			continue;
+		if (found) {
+			(void)fprintf(stderr, "%s: %s could mean %s or %s; use the full name\n",
+				      program_invocation_name, job->node, found->name, n->name);
+			return false;
+		}
+		found = n;
+	}
+	if (found)
+		(void)snprintf(job->node, sizeof(job->node), "%s", found->name);
+	return true;
+}
+
 /* ---- The methods ---- */
 
 /* Print the steps and the reasons for failures with -v, and also the agents' arguments with -vv. */
@@ -124,6 +177,8 @@ static bool run(struct job *job)
 		(void)fprintf(stderr, "%s: %s\n", program_invocation_name, error);
 		return false;
 	}
+	if (!name_resolve(job, &config))
+		return false;
 	node = qd_config_node_named(&config, job->node);
 	job->outcome = FENCE_UNDEFINED;
 	return !node || run_devices(job, &config, node->node_id);

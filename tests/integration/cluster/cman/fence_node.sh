@@ -89,6 +89,37 @@ method_works() {
 fence n2 success"
 }
 
+# nodes_are_named NAME...: like nodes_are, with one method each. The last node also has an <altname>.
+nodes_are_named() {
+	local n=0 name fence=()
+	for name; do fence+=("<fence>$(method a "<device name='told'/>")</fence>"); done
+	fence[-1]+="<altname name='backup.example.com'/>"
+	nodes_are "${fence[@]}"
+	for name; do sed -i "s/clusternode name='n$((++n))'/clusternode name='$name'/" "$RIG_ST/fence.conf"; done
+}
+fences() { fence_node "$1" && output_is "fence $2 success" && [[ $(told | tail -n 1) = "nodename=$2 "* ]]; }
+
+node_is_found_by_its_other_names() {
+	nodes_are_named n1 n2.example.com
+	fences n2 n2.example.com
+	fences N2.Example.com n2.example.com
+	fences backup n2.example.com
+	fences n1.example.com n1
+}
+
+no_node_is_fenced_for_a_doubtful_name() {
+	local name
+	nodes_are_named 192.0.2.1 db.east.example db.west.example
+	fence_node db
+	[ $code = 1 ]
+	output_has "db could mean db.east.example or db.west.example"
+	for name in 192 192.0.2.2 d db.north.example; do
+		fence_node "$name"
+		output_is "fence $name undefined"
+	done
+	refute node_exec 1 test -e /run/told
+}
+
 # Both supplies must be off before one is switched on again.
 dual_power_supplies_are_off_off_on_on() {
 	local device='' action
@@ -183,6 +214,8 @@ agent_make
 scenario fence_node_fails_without_corosync
 scenario fence_node_reports_undefined_without_methods
 scenario method_works
+scenario node_is_found_by_its_other_names
+scenario no_node_is_fenced_for_a_doubtful_name
 scenario dual_power_supplies_are_off_off_on_on
 scenario second_method_after_the_first_has_failed
 scenario fence_node_reports_invalid_agents_and_methods
