@@ -273,4 +273,6 @@ REASON(STARTUP_WAIT, "waiting for a missing node; start it, or see 'qdisk-tool s
 /* See qdiskd/core/protocol/turn.c. */
 REASON(NETWORK_WAIT,
        "all nodes have lost their links; waiting for the network to return before one fences another")
+/* See qdiskd/core/protocol/fence_first.c. */
+REASON(FENCE_FIRST, "a lost node may still run services, so it is fenced first")
 #endif

@@ -27,6 +27,7 @@
 #include "log_backoff.h"
 #include "monitor_cluster.h"
 #include "monitor_fence.h"
+#include "pacemaker_wake.h"
 #include "pacemaker_watch.h"
 #include "process.h"
 #include "reload.h"
@@ -132,6 +133,7 @@ static void on_corosync(int fd, void *data)
 	(void)fd;
 	cs_event_clear(d->cs);
 	qd_engine_corosync_changed(&d->engine);
+	pacemaker_wake_update(d);
 	snapshot_corosync(d);
 	if (d->snapshot.node_count) /* 0 while a new configuration awaits its first cycle */
 		status_publish(&d->status_threads, &d->snapshot);
@@ -171,6 +173,7 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	problems_log(d, now_ms);
 	status_publish(&d->status_threads, &d->snapshot);
 	fencing_track_peers(d, state);
+	pacemaker_wake_update(d);
 	events_check_corosync(d, state);
 	reload_cycle_ended(d);
 }

@@ -184,14 +184,15 @@ static void fencing_start(struct daemon *d, uint32_t node_id, uint64_t incarnati
 	const bool has_quorum = !news_only && qd_fences_with_quorum(&d->engine.state);
 	const bool same_methods = d->pacemaker.survey.only_fence_qdisk &&
 				  qd_config_fences_with_methods(&d->config, node_id);
-	const uint32_t attempts = d->engine.state.peer[node_id - 1].fence_attempts;
+	const struct qd_peer *m = &d->engine.state.peer[node_id - 1];
 	const struct fence_seen seen = { .name = daemon_node_name(d, node_id),
 					 .was_pending = qd_has(d->fence_news.pending, node_id),
 					 .leave_off = leaves_off(d, node_id, incarnation),
 					 .has_quorum = has_quorum,
 					 .news_only = news_only,
 					 .same_methods = same_methods,
-					 .is_retry = attempts > 1,
+					 .is_retry = m->fence_attempts > 1,
+					 .answers_early = m->fencing_first,
 					 .dropped_by_quorum = dropped_by_quorum(d, node_id) };
 
 	assert(node_id >= 1);
@@ -253,11 +254,13 @@ void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 		returns_cover(&d->fencing.returns, node_id,
 			      d->fencing.returns.started_in[node_id - 1]);
 	d->fencing.next[node_id - 1] = 0;
-	if (next != 0 && qd_peer_being_fenced(m) && next == m->block.incarnation)
+	if (next != 0 && qd_peer_being_fenced(m) && next == m->block.incarnation) {
 		fencing_start(d, node_id, next);
-	else if (!qd_has(d->fencing.superseded, node_id))
+	} else if (!qd_has(d->fencing.superseded, node_id)) {
+		d->fencing.superseded |= qd_bit(node_id); /* an early answer is repeated */
 		qd_engine_fenced(&d->engine, node_id, fenced, result,
 				 qd_has(d->fencing.first_hand, node_id));
+	}
 	status_refresh(d);
 }
 

@@ -255,12 +255,39 @@ static enum status_suspension suspension_of(const struct daemon *d)
 	return STATUS_NOT_SUSPENDED;
 }
 
+/* A daemon that has just started must not vote before it knows the policy. */
+static bool fences_first(const struct survey *survey)
+{
+	if (survey->state == SURVEY_PENDING)
+		return true;
+	return survey->cluster.freezes && !survey->needs_quorum && !survey->may_leave_running;
+}
+
+static struct qd_fencing_input input_of(const struct daemon *d)
+{
+	const struct survey *survey = &d->pacemaker.survey;
+
+	return (struct qd_fencing_input){
+		.pacemaker = fencing_of(survey),
+		.fencer = fencer_of(d),
+		.startup = startup_fencing_of(d),
+		.forgotten = d->pacemaker.confirmed & survey->cluster.nodes.unclean,
+		.no_device = survey->cluster.no_device,
+		.pacemaker_may_run =
+			survey->state != SURVEY_ABSENT && survey->state != SURVEY_STOPPED,
+		.fences_first = fences_first(survey),
+		.pacemaker_starts =
+			survey->state == SURVEY_RUNNING && !survey->cluster.nodes.online,
+		.may_leave_running = survey->may_leave_running,
+		.guests = survey->guests,
+		.device_fails = peer_device_fails(d),
+	};
+}
+
 void pacemaker_watch_tick(struct daemon *d)
 {
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t now_ms = daemon_now_ms();
-	const qd_mask forgotten = w->confirmed & w->survey.cluster.nodes.unclean;
-	const bool starts = w->survey.state == SURVEY_RUNNING && !w->survey.cluster.nodes.online;
 
 	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT) {
 		change_record(w, now_ms);
@@ -269,14 +296,6 @@ void pacemaker_watch_tick(struct daemon *d)
 	w->members = d->cs_state.members;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);
-	qd_engine_set_fencing(&d->engine, (struct qd_fencing_input){
-						  .pacemaker = fencing_of(&w->survey),
-						  .fencer = fencer_of(d),
-						  .startup = startup_fencing_of(d),
-						  .forgotten = forgotten,
-						  .pacemaker_starts = starts,
-						  .may_leave_running = w->survey.may_leave_running,
-						  .guests = w->survey.guests,
-						  .device_fails = peer_device_fails(d) });
+	qd_engine_set_fencing(&d->engine, input_of(d));
 	d->snapshot.suspension = suspension_of(d);
 }

@@ -185,6 +185,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		.stopped = state->guard.outage.stopped,
 	};
 	s->restarted = flagged_nodes(state, QD_EXT_COROSYNC_RESTARTED);
+	s->fenced_first = state->fence_first.nodes;
 	s->starting = starting_of(state);
 	snapshot_corosync(d);
 }
@@ -243,8 +244,9 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 	if (m->fence_op == QD_FENCE_OP_UNDEFINED)
 		return false;
 
-	/* The master fences evicted peers, and a bidder those that may be in outage mode. */
-	if (qd_peer_evicted(m) && state->role == QD_STATE_MASTER)
+	/* The master fences evicted and lost peers, and a bidder those that may be in outage mode. */
+	if ((qd_peer_evicted(m) || qd_has(state->fence_first.nodes, id)) &&
+	    state->role == QD_STATE_MASTER)
 		return true;
 	return qd_has(d->snapshot.outage.blockers, id);
 }

@@ -85,6 +85,7 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 	const struct qd_state *s = &by->d.engine.state;
 	const struct sim_command *first = &victim->command[by->index];
 	struct sim_command *second = &by->command[victim->index];
+	const struct sim_fencing *own = &by->fencing[victim->id];
 	const bool in_order = first->decided_at <= decided_at;
 
 	sim_separation_track(w, by);
@@ -92,9 +93,10 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 		.decided_at = decided_at,
 		.acts_at = acts_at,
 		.alone_at = by->alone_at,
-		.by_pacemaker = qd_has(by->pacemaker.pending, victim->id),
+		.by_pacemaker = qd_has(by->pacemaker.pending, victim->id) ||
+				(own->in_progress && own->for_pacemaker),
 		.merged_at = by->standing.merged_at,
-		.members = by->co.members,
+		.members = by->co.members | qd_bit(by->id),
 		.without_disk = !s->self.has_heartbeat || s->self.heartbeat_lapsed ||
 				s->liveness.msg.disk_failed,
 	};

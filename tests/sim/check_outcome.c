@@ -16,8 +16,9 @@ void sim_check_power_loss(struct sim_world *w, const struct sim_node *n)
 
 	goal->reset |= qd_bit(n->id);
 	if ((goal->reset & goal->side) && (goal->reset & ~goal->side))
-		sim_fail_unless(w, EXCEPTION(slow_device, slow), "one-side-survives", n->id,
-				"both sides of one split have lost a node");
+		sim_fail_unless(
+			w, EXCEPTION(slow_device, slow) | EXCEPTION(false_success, n->undead),
+			"one-side-survives", n->id, "both sides of one split have lost a node");
 	if (goal->all_survive)
 		sim_fail(w, "switch-restart-resets-no-node", n->id,
 			 "is reset by a restart of the switch");
@@ -33,6 +34,13 @@ static bool has_membership(const struct sim_world *w, const struct sim_node *n)
 static bool has_disk(const struct sim_world *w, const struct sim_node *n)
 {
 	return sim_awake(n) && w->now - n->heartbeat_start <= sim_cycles(w, 5);
+}
+
+/* A partition that fences before it votes has its turn without quorum. */
+bool sim_has_turn(const struct sim_node *n)
+{
+	return n->co.reported_quorate ||
+	       (n->running && n->d.engine.state.vote.reason == QD_REASON_FENCE_FIRST);
 }
 
 void sim_standing_update(const struct sim_world *w, struct sim_node *n)
@@ -53,11 +61,11 @@ void sim_standing_update(const struct sim_world *w, struct sim_node *n)
 		s->quorate = s->had_quorum = false;
 		s->troubled_at = n->co.ring_at;
 	}
-	if (n->co.reported_quorate && !s->quorate)
+	if (sim_has_turn(n) && !s->quorate)
 		s->got_quorum_unplugged =
 			n->pacemaker.network == (QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT);
-	s->had_quorum |= s->quorate && !n->co.reported_quorate;
-	s->quorate = n->co.reported_quorate;
+	s->had_quorum |= s->quorate && !sim_has_turn(n);
+	s->quorate = sim_has_turn(n);
 }
 
 bool sim_may_serve(const struct sim_world *w, const struct sim_node *n)
@@ -126,7 +134,7 @@ void sim_check_takeover(struct sim_world *w)
 	if (!n || w->now - w->goal.waits_since <= TAKEOVER_US)
 		return;
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		if (w->node[i].co.reported_quorate && !sim_reaches_devices(w, &w->node[i]))
+		if (sim_has_turn(&w->node[i]) && !sim_reaches_devices(w, &w->node[i]))
 			exceptions |= holder_exceptions(&w->node[i], n);
 	}
 	sim_fail_unless(w, exceptions, "eventual-takeover", n->id,

@@ -143,6 +143,12 @@ static void fencing_check(struct sim_world *w, struct sim_node *n, uint32_t node
 {
 	const struct sim_node *victim = sim_by_id(w, node_id);
 
+	/* Under freeze, the daemon makes the request that Pacemaker would make if it had quorum. */
+	n->fencing[node_id].for_pacemaker = n->pacemaker.freezes &&
+					    !qd_has(n->cs_thread.cs.members, node_id) &&
+					    n->d.engine.state.peer[node_id - 1].fencing_first;
+	if (n->fencing[node_id].for_pacemaker)
+		sim_check_fence_requested(w, n, node_id);
 	sim_check_not_outdated(w, n, "fences a node although its own data is outdated");
 	sim_check_startup_wait(w, n, "fences a node during the startup wait");
 	if (victim)
@@ -169,22 +175,48 @@ static void fencing_ends(struct sim_node *n, uint32_t node_id, enum qd_fence_res
 	sim_push(n->world, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
 }
 
+/* A scenario describes the devices that Pacemaker would use in its model of Pacemaker. */
+static bool uses_scripted_device(const struct sim_node *n, uint32_t node_id)
+{
+	return n->fencing[node_id].for_pacemaker && n->world->setup.kind == SIM_KINDS;
+}
+
+/* Pacemaker passes a request on to any member that can use the device. */
+static bool device_works(struct sim_world *w, const struct sim_node *n, uint32_t node_id)
+{
+	if (!uses_scripted_device(n, node_id))
+		return sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) &&
+		       sim_reaches_device(w, n, node_id);
+	for_each_node (id, n->co.members) {
+		const struct sim_pacemaker *p = &sim_by_id(w, id)->pacemaker;
+
+		if (p->device_works && !qd_has(p->broken, node_id))
+			return true;
+	}
+	return false;
+}
+
 static void agent_runs(struct sim_world *w, struct sim_node *n, uint32_t node_id)
 {
 	struct sim_fencing *f = &n->fencing[node_id];
 	const struct sim_node *victim = sim_by_id(w, node_id);
-	uint64_t takes = 1000 * sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms);
-	bool works = sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) &&
-		     sim_reaches_device(w, n, node_id);
-	bool false_success = sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) &&
-			     !w->setup.fabric_fencing;
+	const uint64_t takes =
+		1000 * (uses_scripted_device(n, node_id)
+				? n->pacemaker.operation_ms
+				: sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms));
+	const bool works = device_works(w, n, node_id);
+	const bool false_success =
+		(sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) ||
+		 (works && qd_has(w->setup.wrong_plugs, node_id))) &&
+		!w->setup.fabric_fencing;
+	const bool early = works && w->setup.devices_answer_early;
 	const enum qd_fence_result result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
 					    : works || false_success	     ? QD_FENCE_SUCCESS
 									     : QD_FENCE_FAILED;
 	uint64_t acts_at = 0;
 
 	f->retries = false;
-	f->false_success = false_success;
+	f->false_success = false_success || early;
 	w->stats.fences++;
 	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000,
 		      0);
@@ -195,7 +227,7 @@ static void agent_runs(struct sim_world *w, struct sim_node *n, uint32_t node_id
 	}
 	if (victim)
 		sim_check_fence_command(w, n, victim, f->decided_at, acts_at);
-	fencing_ends(n, node_id, result, takes);
+	fencing_ends(n, node_id, result, early ? 0 : takes);
 }
 
 static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
@@ -260,12 +292,8 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
 		return;
 	f->in_progress = false;
 	f->heartbeat_was_hidden = heartbeat_is_hidden(w, n, victim);
-	if (f->false_success && v && v->on) {
-		sim_trace_add(w, v->id, "is not dead, whatever its fencing says", 0, 0, 0);
-		v->excused |= EXCEPTION(false_success, true);
-		v->undead = true;
-		v->false_success_at = w->now;
-	}
+	if (f->false_success && v)
+		sim_false_success(w, v);
 	if (f->result == QD_FENCE_FABRIC && v && v->on)
 		v->fabric_fenced = true;
 	if (f->result != QD_FENCE_FAILED)

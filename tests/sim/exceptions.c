@@ -17,7 +17,7 @@ static const char *const properties[SIM_EXCEPTED] = {
 	"no-unrequested-reset",	  "fenced-is-dead",
 	"no-early-start",	  "no-outdated-start",
 	"one-side-survives",	  "eventual-takeover",
-	"stalled-node-is-fenced",
+	"stalled-node-is-fenced", "service-runs-once",
 };
 
 static unsigned property_index(const char *name)

@@ -43,7 +43,9 @@
 	X(different_rounds)   \
 	X(unlimited_turn)     \
 	X(used_turn)          \
-	X(kept_services)
+	X(kept_services)      \
+	X(no_witness)         \
+	X(stop_policy)
 
 #define SIM_EXCEPTION_ENUM(name) SIM_X_##name,
 enum { SIM_EXCEPTION_LIST(SIM_EXCEPTION_ENUM) SIM_EXCEPTIONS };
@@ -55,7 +57,7 @@ typedef uint64_t sim_exceptions;
 #define EXCEPTION(name, condition) ((condition) ? (sim_exceptions)1 << SIM_X_##name : 0)
 
 /* The maximum number of properties that have exceptions. */
-#define SIM_EXCEPTED 16u
+#define SIM_EXCEPTED 17u
 
 /* How many runs have needed an exception to a property, and the lowest of their seeds. */
 struct sim_usage {

@@ -33,6 +33,21 @@ void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t vi
 	}
 }
 
+bool sim_device_lies(const struct sim_world *w, uint32_t id)
+{
+	return w->setup.devices_answer_early || qd_has(w->setup.wrong_plugs, id);
+}
+
+void sim_false_success(struct sim_world *w, struct sim_node *victim)
+{
+	if (!victim->on)
+		return;
+	sim_trace_add(w, victim->id, "is not dead, whatever its fencing says", 0, 0, 0);
+	victim->excused |= EXCEPTION(false_success, true);
+	victim->undead = true;
+	victim->false_success_at = w->now;
+}
+
 /* Model a resource manager that failed to stop a resource on `n`. It asks the master, or a peer in
  * outage mode, to fence the live node, provided that the protocol allows it. */
 void sim_request_fence(struct sim_world *w, struct sim_node *n)
@@ -76,7 +91,8 @@ void sim_pacemaker_announces(struct sim_world *w, const struct sim_node *n, uint
 		m->news[id] = (struct sim_news){ .unused = m->running && m->group == n->group,
 						 .daemon_gen = m->daemon_gen,
 						 .incarnation = s->peer[id - 1].block.incarnation,
-						 .membership_count = s->cs.membership_count };
+						 .membership_count = s->cs.membership_count,
+						 .heard_at = w->now };
 	}
 }
 
@@ -86,7 +102,7 @@ void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_
 	sim_pacemaker_announces(w, n, id);
 }
 
-/* As in the daemon, news ends with a possible return of the node, but not with an unseen boot. */
+/* As in the daemon, news ends with a possible return of the node or a later heartbeat, but not with an unseen boot. */
 void sim_news_tick(struct sim_world *w, struct sim_node *n)
 {
 	const struct qd_state *s = &n->d.engine.state;
@@ -96,7 +112,8 @@ void sim_news_tick(struct sim_world *w, struct sim_node *n)
 
 		if (news->daemon_gen != n->daemon_gen ||
 		    news->membership_count != s->cs.membership_count ||
-		    news->incarnation != s->peer[id - 1].block.incarnation)
+		    news->incarnation != s->peer[id - 1].block.incarnation ||
+		    (s->peer[id - 1].new_heartbeat && w->now > news->heard_at + sim_cycles(w, 3)))
 			news->unused = false;
 		if (!news->unused || qd_peer_being_fenced(&s->peer[id - 1]) ||
 		    !qd_awaits_power_loss(s, id))

@@ -127,6 +127,10 @@ void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim);
 
 /* fencing.c */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim);
+/** Return true if the device of node `id` reports success while that node still has power. */
+bool sim_device_lies(const struct sim_world *w, uint32_t id);
+/** Record that a device has just reported success. That is false if the victim has power. */
+void sim_false_success(struct sim_world *w, struct sim_node *victim);
 void sim_request_fence(struct sim_world *w, struct sim_node *n);
 /** Run "qdisk-tool fence-ack" for node `id` on `n`. Returns false if the daemon refuses. */
 bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id);
@@ -658,7 +662,7 @@ void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n);
 /** The node's Pacemaker starts or ends together with its corosync, and forgets what it knew. */
 void sim_pacemaker_reset(const struct sim_world *w, struct sim_node *n);
 /** The node tells its members that it shuts down, so that they do not fence it. */
-void sim_pacemaker_leaves(struct sim_world *w, const struct sim_node *n);
+void sim_pacemaker_leaves(struct sim_world *w, struct sim_node *n);
 /** The Pacemakers in the partition of `n` learn the result of an operation against node `id`. */
 void sim_pacemaker_result(struct sim_world *w, const struct sim_node *n, uint32_t id, bool success);
 /** Return the nodes that the Pacemaker of `n` must fence before it starts a service. */
@@ -675,6 +679,11 @@ void sim_real_draw_faults(struct sim_world *w);
 /** Advance the surroundings of all machines, and check the outcome. Call this once per interval. */
 void sim_real_step(struct sim_world *w);
 
+/* ---- services.c ---- */
+
+/** Stop and start the services, and check service-runs-once. Call this once per interval. */
+void sim_services_step(struct sim_world *w);
+
 /* ---- fault_switch.c ---- */
 
 /** Apply the state of the node's network to its probes, its heuristic, its disk and its agents. */
@@ -688,6 +697,8 @@ void sim_check_power_loss(struct sim_world *w, const struct sim_node *n);
 void sim_standing_update(const struct sim_world *w, struct sim_node *n);
 /** Check eventual-takeover. Call this once per interval. */
 void sim_check_takeover(struct sim_world *w);
+/** Return true if the node is quorate, or withholds the vote only until it has fenced a lost node. */
+bool sim_has_turn(const struct sim_node *n);
 /** Return true if the node's Pacemaker may run the services, because no node is left to fence. */
 bool sim_may_serve(const struct sim_world *w, const struct sim_node *n);
 /** Return true if the healing of the faults must wait, because their outcome is not known yet. */

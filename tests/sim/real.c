@@ -107,6 +107,17 @@ static void rooms_draw(struct sim_setup *s, struct sim_rng *rng)
 	s->disk_in_group_0 = sim_rng_chance(rng, 700);
 }
 
+/* Some clusters have a device that switches the wrong machine or answers too early, or a Pacemaker that
+ * forgets a lost node. Some larger ones have the policy "freeze", which every pair has. */
+static void mistakes_draw(struct sim_setup *s, struct sim_rng *rng)
+{
+	if (sim_rng_chance(rng, 100))
+		s->wrong_plugs = qd_bit((uint32_t)sim_rng_range(rng, 1, s->nodes));
+	s->devices_answer_early = sim_rng_chance(rng, 50);
+	s->pacemaker_forgets = sim_rng_chance(rng, 200);
+	s->freezes = sim_rng_chance(rng, 300) || s->nodes == 2;
+}
+
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
 {
 	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };
@@ -140,6 +151,7 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 	hardware_draw(&s, rng);
 	if (sim_rng_chance(rng, 150))
 		rooms_draw(&s, rng);
+	mistakes_draw(&s, rng);
 	return s;
 }
 
@@ -158,7 +170,7 @@ void sim_real_begin(struct sim_world *w)
 			w->node[i].want.fence_delay_ms = advised_ms;
 		w->node[i].pacemaker =
 			(struct sim_pacemaker){ .runs = true,
-						.freezes = w->setup.nodes == 2,
+						.freezes = w->setup.freezes,
 						.serial = serial,
 						.uses_fence_qdisk = style != ADD_DISK };
 		w->node[i].pacemaker.operation_ms =
@@ -230,30 +242,10 @@ void sim_real_draw_faults(struct sim_world *w)
 	w->heal_at = at;
 }
 
-/* ---- The services ---- */
-
-/* The ranking and the turns depend on where the services run. */
-static void services_step(struct sim_world *w)
-{
-	struct sim_node *candidate = &w->node[sim_random(w, 0, w->setup.nodes - 1)];
-	bool run = false;
-
-	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		struct sim_pacemaker *p = &w->node[i].pacemaker;
-
-		p->serves = p->serves && (p->freezes || w->node[i].co.reported_quorate);
-		run |= p->serves;
-	}
-	if (run || !sim_may_serve(w, candidate))
-		return;
-	sim_trace_add(w, candidate->id, "Pacemaker starts the services", 0, 0, 0);
-	candidate->pacemaker.serves = true;
-}
-
 void sim_real_step(struct sim_world *w)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++)
 		sim_network_apply(w, &w->node[i]);
-	services_step(w);
+	sim_services_step(w);
 	sim_check_takeover(w);
 }

@@ -102,9 +102,12 @@ static bool eviction_requested(const struct qd_state *s, uint32_t id)
 }
 
 /* Return true if the peer has been fenced, and its slot keeps other nodes from voting unless a notice
- * tells them so. That includes daemons that start later. */
+ * tells them so. That includes daemons that start later. A peer that still runs its services must read
+ * the notice too, even if a crash of its corosync makes it look inactive. */
 static bool fencing_must_be_published(const struct qd_peer *m)
 {
+	if (peer_reported_as_fenced(m) && (m->host_incarnation || block_allows_services(m)))
+		return true;
 	return peer_fenced(m) &&
 	       (!m->readable || (m->block.ext.flags & (QD_EXT_VOTING | QD_EXT_OUTAGE_MODE)));
 }
@@ -163,7 +166,7 @@ static bool may_evict(const struct qd_state *s)
 		return false;
 
 	/* A partition without quorum must not reset the nodes of one that may have it. */
-	return s->cs.connected && s->cs.quorate;
+	return has_mandate(s);
 }
 
 /* Evict and fence the dead nodes that corosync has dropped, without waiting for a tick.
@@ -194,12 +197,15 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 {
 	if (!in->tick) {
 		evict_dropped_peers(s, in, out);
+		for_each_node (id, s->role == QD_STATE_MASTER ? s->fence_first.nodes : 0)
+			fence_if_allowed(s, id, in->now_ms, out);
 		return;
 	}
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		if (peer_is_untroubled(m) && !s->elect.bid_held)
+		if (peer_is_untroubled(m) && !s->elect.bid_held &&
+		    !qd_has(s->fence_first.nodes, id))
 			continue;
 		kill_step(s, id, out);
 		if (may_evict(s))

@@ -93,7 +93,7 @@ void fence_if_allowed(struct qd_state *s, uint32_t id, uint64_t now_ms, struct q
 	if (reason == QD_FENCE_REASON_NONE)
 		return;
 	s->outage.rejoined &= ~qd_bit(id);
-	fence_op_begin(m);
+	fence_op_begin(m, reason);
 	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, reason);
 	a = action_add(out, QD_ACT_FENCE);
 	a->node = id;

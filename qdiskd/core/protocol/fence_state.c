@@ -44,11 +44,12 @@ void fence_request_drop(struct qd_peer *m)
 
 /* ---- The operation ---- */
 
-void fence_op_begin(struct qd_peer *m)
+void fence_op_begin(struct qd_peer *m, enum qd_fence_reason reason)
 {
 	assert(m->fence_op == QD_FENCE_OP_IDLE);
 	m->fence_op = QD_FENCE_OP_AGENT;
 	m->fenced = false; /* the earlier fencing was not first-hand */
+	m->fencing_first = reason == QD_FENCE_REASON_LOST;
 	m->fence_attempts++;
 }
 
@@ -67,10 +68,12 @@ void fence_op_allow(struct qd_peer *m)
 void fence_op_end(struct qd_peer *m, enum qd_fence_result result)
 {
 	const bool succeeded = result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC;
+	const bool requested =
+		fence_is_requested(m) || (qd_peer_being_fenced(m) && m->fencing_first);
 
 	/* A peer that was fenced on request may not have been evicted yet; see
 	 * eviction_requested() in qdiskd/core/protocol/eviction.c. */
-	m->evict_next_tick = fence_is_requested(m) && !peer_evicted(m) && succeeded;
+	m->evict_next_tick = requested && !peer_evicted(m) && succeeded;
 	fence_request_drop(m);
 	fence_op_cancel(m);
 	switch (result) {

@@ -78,6 +78,7 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_UNCONTESTED] = "uncontested",
 		[QD_REASON_STARTUP_WAIT] = "startup-wait",
 		[QD_REASON_NETWORK_WAIT] = "network-wait",
+		[QD_REASON_FENCE_FIRST] = "fencing-first",
 	};
 
 	return reason < QD_REASON_COUNT ? codes[reason] : "unknown";
@@ -119,6 +120,7 @@ const char *qd_fence_reason_text(enum qd_fence_reason reason)
 		[QD_FENCE_REASON_UNREADABLE] =
 			"it was absent, and its unreadable slot blocked the vote",
 		[QD_FENCE_REASON_RACE] = "both it and the quorum disk were unreachable",
+		[QD_FENCE_REASON_LOST] = "it left the membership, and might have kept its services",
 	};
 
 	return reason < sizeof(texts) / sizeof(texts[0]) ? texts[reason] : "unknown";

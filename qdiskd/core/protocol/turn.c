@@ -24,6 +24,16 @@
 /* The time within which a gateway or a fence device answers a ping. */
 #define PING_MS 1000u
 
+/* A target loses power, and so is no longer separated, before its operation ends. */
+static bool daemon_is_fencing(const struct qd_state *s)
+{
+	for_each_node (id, peers(s)) {
+		if (qd_peer_being_fenced(peer_of(s, id)))
+			return true;
+	}
+	return false;
+}
+
 /* ---- The wait for the network ---- */
 
 /* Nodes that have merged into a majority have a network too, even if nothing answers their probes. */
@@ -83,8 +93,9 @@ static void network_wait_step(struct qd_state *s, const struct qd_input *in, str
 	if (!s->partition.separated)
 		return;
 
-	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way. */
-	wait->settled = wait->settled || is_cast_here(s);
+	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way.
+	 * A vote that is withheld for a fencing has sent nothing until that fencing begins. */
+	wait->settled |= is_cast_here(s) || (s->fence_first.nodes && daemon_is_fencing(s));
 	if (!wait->settled && network_wait_applies(s))
 		wait->settled = wait->active = true;
 	if (qd_is_majority(s->cs.members, s->params.nodes))
@@ -102,11 +113,11 @@ static void network_wait_step(struct qd_state *s, const struct qd_input *in, str
 
 /* ---- The turn ---- */
 
-/* Return the separated nodes that ought to be fenced. The daemon does not fence a running node on
- * its own initiative, so without Pacemaker these are only the nodes for which a request has failed. */
+/* Return the separated nodes that ought to be fenced. Without Pacemaker, the daemon fences a running
+ * node only on request, so these are only the nodes for which a request has failed. */
 static qd_mask unfenced_nodes(const struct qd_state *s, const struct qd_input *in)
 {
-	qd_mask nodes = in->probe.progress.unfenced;
+	qd_mask nodes = in->probe.progress.unfenced | s->fence_first.nodes;
 
 	if (qd_fencing_suspended(s, in->now_ms))
 		return 0;
@@ -122,11 +133,11 @@ static qd_mask unfenced_nodes(const struct qd_state *s, const struct qd_input *i
 	return nodes & s->partition.separated;
 }
 
-/* A target loses power, and so is no longer separated, before its operation ends. */
-static bool daemon_is_fencing(const struct qd_state *s)
+/* Return true if an attempt has failed while another is running, so that they might always overlap. */
+static bool attempts_overlap(const struct qd_state *s)
 {
-	for_each_node (id, peers(s)) {
-		if (qd_peer_being_fenced(peer_of(s, id)))
+	for_each_node (id, s->turn.failed) {
+		if (!qd_peer_being_fenced(peer_of(s, id)))
 			return true;
 	}
 	return false;
@@ -168,7 +179,7 @@ static bool may_be_quorate(const struct qd_state *s)
 static void turn_pass(struct qd_state *s, uint32_t successor, const struct qd_input *in,
 		      struct qd_actions *out)
 {
-	if (may_be_quorate(s)) {
+	if (may_be_quorate(s) || daemon_is_fencing(s)) {
 		s->turn.inquorate_ms = 0;
 		return;
 	}
@@ -180,6 +191,14 @@ static void turn_pass(struct qd_state *s, uint32_t successor, const struct qd_in
 	s->partition.had_turn = true;
 	s->partition.results |= QD_EXT_FENCING_FAILS;
 	logmsg_add(out, QD_LOGMSG_TURN_PASSED, successor, 0, 0);
+}
+
+/* The pause after the failures of an earlier turn could outlast this one. */
+static void turn_begin(struct qd_state *s, uint64_t now_ms)
+{
+	s->turn.since_ms = now_ms;
+	for_each_node (id, s->fence_first.nodes)
+		peer_mut(s, id)->fence_next_ms = 0;
 }
 
 void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -203,10 +222,10 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		return;
 	}
 	if (!turn->since_ms)
-		turn->since_ms = in->now_ms;
+		turn_begin(s, in->now_ms);
 
 	/* The daemon's own operation always runs to its end. It starts no other one in between. */
-	if (daemon_is_fencing(s) || !(turn->over || time_is_up(s, in)))
+	if ((daemon_is_fencing(s) && !attempts_overlap(s)) || !(turn->over || time_is_up(s, in)))
 		return;
 	successor = partition_next_turn(s, unfenced, in->probe.progress.freezes);
 	if (successor && !turn->over)

@@ -153,6 +153,21 @@ bool vote_wanted(const struct qd_state *s, uint64_t now_ms)
 	return cs_usable(&s->cs) && !forbidden(s, now_ms, &reason) && may_vote(s, now_ms, &reason);
 }
 
+/* This needs what a cast needs, so no other partition is quorate or can become so. */
+bool has_mandate(const struct qd_state *s)
+{
+	const uint64_t now_ms = s->cycle.start_ms;
+
+	if (!s->cs.connected || s->cs.quorate)
+		return s->cs.connected;
+	if (!s->fence_first.waits || !cs_usable(&s->cs) || s->cs.syncing)
+		return false;
+	if (node_votes(&s->params, s->cs.members) + s->params.votes < s->cs.quorum)
+		return false;
+	return outage_votes(s, now_ms) ||
+	       (vote_wanted(s, now_ms) && qd_guard_granted(&s->guard, now_ms));
+}
+
 /* Return until when the vote may be cast on the basis of this cycle's read. The deadline
  * protects against a stall between the decision and the call to corosync.
  *
@@ -290,6 +305,16 @@ static bool try_hold_vote(struct qd_state *s, uint64_t now_ms)
 			       now_ms);
 }
 
+/* Return true if the vote must wait for a fencing. The guard kills corosync if a withdrawal ends a sync
+ * phase in which an older cast may arrive. That phase is therefore answered with a cast, which is
+ * withdrawn in the next step. */
+static bool fencing_comes_first(const struct qd_state *s)
+{
+	const bool older_cast = s->cs.stale_cast || s->cs.stale_cast_inherited;
+
+	return s->fence_first.waits && !(older_cast && sync_answer_pending(s));
+}
+
 /* Decide what to do with the vote, and set `reason`. Casting needs a working disk or the survivor
  * lease, and the guard's grant; a withdrawal is immediate. QD_VOTE_NONE delays the answer to a membership
  * change. */
@@ -303,6 +328,10 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 	if (forbidden(s, in->now_ms, reason))
 		return QD_VOTE_WITHDRAWN;
 	eligible = may_vote(s, in->now_ms, reason);
+	if (eligible && fencing_comes_first(s)) {
+		*reason = QD_REASON_FENCE_FIRST;
+		return QD_VOTE_WITHDRAWN;
+	}
 	if (eligible)
 		s->vote.hold_since_ms = 0;
 	if (eligible && due && qd_guard_granted(&s->guard, in->now_ms)) {
@@ -320,7 +349,8 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 		*reason = QD_REASON_IO_IN_FLIGHT;
 		return QD_VOTE_UNCHANGED;
 	}
-	if (cast_here && s->master_count == 0 && try_hold_vote(s, in->now_ms)) {
+	if (cast_here && s->master_count == 0 && !s->fence_first.waits &&
+	    try_hold_vote(s, in->now_ms)) {
 		*reason = QD_REASON_ELECTION;
 		return QD_VOTE_HELD;
 	}
@@ -350,6 +380,10 @@ static enum qd_vote choose_with_outage_mode(struct qd_state *s, const struct qd_
 		return vote;
 	if (!outage_votes(s, in->now_ms))
 		return vote;
+	if (fencing_comes_first(s)) {
+		*reason = vote == QD_VOTE_WITHDRAWN ? QD_REASON_FENCE_FIRST : *reason;
+		return vote;
+	}
 	*reason = disk_failed ? QD_REASON_OUTAGE : QD_REASON_UNCONTESTED;
 
 	/* Renew the vote at each tick, and between ticks only if it is new. */

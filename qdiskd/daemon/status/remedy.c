@@ -165,6 +165,9 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s)
 		{ "network-wait",
 		  "check the switch; the wait ends shortly after a fence device or a gateway has "
 		  "answered, or five minutes after a link has returned" },
+		{ "fencing-first",
+		  "if this persists, repair the cluster network or the fence device, or power the "
+		  "lost node off and run 'qdisk-tool fence-ack --all' on the master" },
 		{ "io-pending heartbeat-overdue disk-failing disk-unresponsive",
 		  "check this node's connection to the quorum disk" },
 		{ "score-insufficient",

@@ -166,8 +166,9 @@ struct status_snapshot {
 	uint32_t score_stable_ms; /* see struct qd_params */
 	uint32_t master;	  /* node ID; 0 if there is no master */
 	qd_mask visible, initializing, quorate_set;
-	qd_mask unfenced;  /* nodes that run in another partition, and may still have services */
-	qd_mask restarted; /* nodes whose blocks have QD_EXT_COROSYNC_RESTARTED */
+	qd_mask unfenced;     /* nodes that run in another partition, and may still have services */
+	qd_mask fenced_first; /* lost nodes that must be fenced before this node votes */
+	qd_mask restarted;    /* nodes whose blocks have QD_EXT_COROSYNC_RESTARTED */
 	struct qd_timings timings;
 	uint64_t path_timeout_ms; /* UINT64_MAX means never */
 

@@ -221,8 +221,43 @@ enum fence_outcome fence_pacemaker_wait(struct fence_session *s)
 	return FENCE_FAILED;
 }
 
+/* Return the node's only device if its reboot may be requested in halves, or NULL. With several devices,
+ * the fencer might use one for "off" and another for "on". */
+static const struct cib_device *device_with_halves(struct fence_session *s)
+{
+	const struct cib *cib = fence_session_cib(s);
+	const struct cib_device *found = NULL;
+
+	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
+		if (!cib_device_targets(&cib->device[i], fence_session_cib_node(s)))
+			continue;
+		if (found)
+			return NULL;
+		found = &cib->device[i];
+	}
+	if (!found || found->isolates || found->cycles || found->has_own_actions)
+		return NULL;
+	return fence_agent_has_halves(s, FENCE_IN_CIB, found->agent) ? found : NULL;
+}
+
+static void power_on(struct fence_session *s)
+{
+	struct runner_job job;
+
+	if (pacemaker_power_on(&s->runner, fence_session_cib_name(s), device_timeout_ms(s),
+			       operation_limit_ms(s), &job) == 0)
+		return;
+	failure_log(s, &job);
+	fence_log(s, FENCE_MSG_REASON,
+		  "%s could not be switched on again after fencing, so it may stay off; "
+		  "switch it on manually",
+		  s->task.name);
+}
+
 static enum fence_outcome request_send(struct fence_session *s)
 {
+	const struct cib_device *halved = device_with_halves(s);
+	enum fence_outcome outcome;
 	struct runner_job job;
 
 	/* The protocol starts no such operation, unless this node has fence methods to try first. */
@@ -233,13 +268,23 @@ static enum fence_outcome request_send(struct fence_session *s)
 			  s->task.name);
 		return FENCE_FAILED;
 	}
-	if (pacemaker_fence(&s->runner, fence_session_cib_name(s), s->task.leave_off,
+	if (halved) {
+		/* From here on, the daemon must let this process run to its end. */
+		fence_signals_defer();
+		fence_log(s, FENCE_MSG_DEVICE, "0 0 %s", halved->agent);
+	}
+	if (pacemaker_fence(&s->runner, fence_session_cib_name(s), s->task.leave_off || halved,
 			    device_timeout_ms(s), operation_limit_ms(s), &job) != 0) {
 		result_log(s, "error from agent");
 		failure_log(s, &job);
 		return FENCE_FAILED;
 	}
-	return fence_pacemaker_accept(s);
+	outcome = fence_pacemaker_accept(s);
+	if (halved) {
+		fence_answer_early(s, outcome);
+		power_on(s);
+	}
+	return outcome;
 }
 
 /* A cluster that has a CIB uses Pacemaker, so a later attempt may find it running. */

@@ -26,12 +26,19 @@ int fence_open(struct fence *f, struct runner *runner, fence_done_fn done, fence
 	return f->event_fd < 0 ? -errno : 0;
 }
 
+/* Return true if the helper may have turned a device off that it has yet to turn on. Before it asks
+ * Pacemaker for that, it names the agent. */
+static bool job_switches(const struct fence_job *job)
+{
+	return job->stage == FENCE_STAGE_METHODS || job->agent[0];
+}
+
 void fence_close(struct fence *f)
 {
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
 		struct fence_job *job = &f->job[i];
 
-		if (job->helper.running && job->stage == FENCE_STAGE_METHODS)
+		if (job->helper.running && job_switches(job))
 			runner_detach(f->runner, job->helper.slot);
 		else
 			fence_helper_cancel(&job->helper, f->runner);
@@ -68,7 +75,7 @@ job_log(const struct fence_job *job, enum fence_msg kind, const char *format, ..
 	job->fence->on_message(job->fence->arg, kind, text);
 }
 
-static void job_finish(struct fence_job *job, enum fence_outcome outcome)
+static void job_log_end(const struct fence_job *job, enum fence_outcome outcome)
 {
 	if (job->dropped && outcome == FENCE_FAILED)
 		job_log(job, FENCE_MSG_END,
@@ -77,8 +84,24 @@ static void job_finish(struct fence_job *job, enum fence_outcome outcome)
 			job->name);
 	else if (!job->news_only || outcome == FENCE_POWERED_OFF)
 		job_log(job, FENCE_MSG_END, "fence %s %s", job->name, fence_outcome_text(outcome));
+}
+
+static void job_finish(struct fence_job *job, enum fence_outcome outcome)
+{
+	if (!job->answered)
+		job_log_end(job, outcome);
 	job->state = FENCE_IDLE;
 	job->fence->done(job->fence->arg, job->node_id, fence_result_of(outcome));
+}
+
+/* The result of a dropped operation waits for its end, because another one may have to follow it. */
+static void job_answer_early(struct fence_job *job)
+{
+	if (job->state != FENCE_RUNNING || !job->early || job->answered || job->dropped)
+		return;
+	job->answered = true;
+	job_log_end(job, job->early);
+	job->fence->done(job->fence->arg, job->node_id, fence_result_of(job->early));
 }
 
 /* If Pacemaker waits or would wait for this operation, asking it would make each wait for the other. */
@@ -138,6 +161,7 @@ static bool stage_start(struct fence_job *job, uint64_t now_ms)
 	task.leave_off = job->leave_off;
 	task.has_quorum = job->has_quorum;
 	task.dropped_by_quorum = job->dropped_by_quorum;
+	task.answers_early = job->answers_early;
 	job->agent[0] = '\0';
 	job->methods_tried |= job->stage == FENCE_STAGE_METHODS;
 	rc = fence_helper_start(&job->helper, job->fence->runner, tasks[job->stage], &task, now_ms);
@@ -196,8 +220,12 @@ static bool stage_failed(const struct fence_job *job, enum fence_outcome outcome
 static void on_outcome(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
 	struct fence_job *job = arg;
-	enum qd_fence_result result = fence_result_of(outcome);
+	enum qd_fence_result result;
 
+	/* Whatever has become of the second half of a reboot, the first one has fenced the node. */
+	if (job->early)
+		outcome = job->early;
+	result = fence_result_of(outcome);
 	if (result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC) {
 		job_finish(job, outcome);
 		return;
@@ -219,6 +247,12 @@ static void on_helper_message(void *arg, enum fence_msg kind, const char *text)
 	struct fence_job *job = arg;
 	char *rest;
 
+	if (kind == FENCE_MSG_OUTCOME) {
+		job->early = (enum fence_outcome)strtoul(text, NULL, 10);
+		(void)eventfd_write(job->fence->event_fd,
+				    1); /* cannot fail: the counter is small */
+		return;
+	}
 	if (kind != FENCE_MSG_DEVICE) {
 		job->fence->on_message(job->fence->arg, kind, text);
 		return;
@@ -240,8 +274,7 @@ static void job_begin(struct fence_job *job, uint64_t now_ms)
 /* End a stage that only waits for Pacemaker, if its answer has arrived as news. */
 static void job_interrupt(struct fence_job *job, uint64_t now_ms)
 {
-	if (job->state != FENCE_RUNNING || job->stage == FENCE_STAGE_METHODS ||
-	    !has_unused_news(job))
+	if (job->state != FENCE_RUNNING || job_switches(job) || !has_unused_news(job))
 		return;
 	fence_helper_cancel(&job->helper, job->fence->runner);
 	job_continue(job, FENCE_STAGE_END, now_ms);
@@ -255,6 +288,7 @@ void fence_dispatch(struct fence *f, uint64_t now_ms)
 	if (read(f->event_fd, &count, sizeof(count)) < 0)
 		return; /* nothing was requested */
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
+		job_answer_early(&f->job[i]);
 		job_interrupt(&f->job[i], now_ms);
 		if (f->job[i].state != FENCE_QUEUED)
 			continue;
@@ -289,6 +323,7 @@ int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen
 		.has_quorum = seen && seen->has_quorum,
 		.dropped_by_quorum = seen && seen->dropped_by_quorum,
 		.same_methods = seen && seen->same_methods,
+		.answers_early = seen && seen->answers_early,
 		.awaited = seen && seen->same_methods && seen->is_retry,
 		.news_only = seen && seen->news_only,
 		.was_pending = seen && seen->was_pending
@@ -342,7 +377,8 @@ bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
 
 const struct fence_job *fence_running_job(const struct fence *f, uint32_t node_id)
 {
-	if (!qd_bit(node_id) || f->job[node_id - 1].state != FENCE_RUNNING)
+	if (!qd_bit(node_id) || f->job[node_id - 1].state != FENCE_RUNNING ||
+	    f->job[node_id - 1].answered)
 		return NULL;
 	return &f->job[node_id - 1];
 }

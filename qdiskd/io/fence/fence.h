@@ -65,6 +65,9 @@ struct fence_job {
 	bool leave_off, has_quorum;   /* see struct fence_seen */
 	bool dropped_by_quorum;	      /* likewise */
 	bool same_methods;	      /* likewise */
+	bool answers_early;	      /* likewise */
+	enum fence_outcome early;     /* of a FENCE_MSG_OUTCOME; 0 if there was none */
+	bool answered;		      /* that has been reported, and the node is being turned on */
 	bool was_pending, news_only;  /* likewise */
 	bool failed;		      /* a stage has failed */
 	bool dropped;		      /* start no further stage; see fence_drop() */
@@ -93,7 +96,8 @@ struct fence {
 int fence_open(struct fence *f, struct runner *runner, fence_done_fn done, fence_msg_fn on_message,
 	       void *arg);
 
-/** Release `f` without reporting results. A fence method that is running completes by itself.
+/** Release `f` without reporting results. A fence method that is running completes by itself, and so
+ * does a reboot in halves.
  * Call runner_close() next. */
 void fence_close(struct fence *f);
 
@@ -124,6 +128,9 @@ struct fence_seen {
 	 * that agent waits for an operation that the master has begun, and for its retries. */
 	bool same_methods;
 	bool is_retry;
+	/* A vote waits for the result, so a success is reported before the node is turned on again. The
+	 * operation stays busy until then, and ends by reporting the same result once more. */
+	bool answers_early;
 	bool news_only; /* switch no device, and only judge the news of fence_heard() */
 };
 
@@ -163,7 +170,8 @@ void fence_drop(struct fence *f, uint32_t node_id);
  */
 bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms);
 
-/** Return the running operation for a node, which belongs to `f`, or NULL if there is none. */
+/** Return the running operation for a node, which belongs to `f`, or NULL if there is none or it has
+ * answered early. */
 const struct fence_job *fence_running_job(const struct fence *f, uint32_t node_id);
 
 /** Return true if an operation for this node is queued or running. */

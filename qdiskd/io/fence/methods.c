@@ -4,7 +4,8 @@
  * A method with one device runs that device as configured. A method with several devices runs in
  * two passes, because a machine with two power supplies loses power only while both are off. The
  * first pass turns all devices off, which is the fencing. The second pass turns them on again. It
- * also runs after a failure and after a request to stop, so that no outlet is left off. */
+ * also runs after a failure and after a request to stop, so that no outlet is left off. A
+ * single device gets both passes too if a vote waits for the first; see halves.c. */
 #include "session.h"
 
 #include <errno.h>
@@ -23,6 +24,7 @@ struct step {
 
 /* What the first pass over a method has achieved. */
 struct progress {
+	bool two_passes;	      /* a reboot is sent as "off", and later as "on" */
 	uint32_t done;		      /* the number of devices that the pass has got past */
 	bool power, storage, unknown; /* a device with this enum fence_effect has fenced the node */
 };
@@ -151,7 +153,7 @@ static bool method_turn_off(struct fence_session *s, uint32_t index,
 	for (; progress->done < method->device_count; progress->done++) {
 		const struct step step = step_of(s, "fence", index, method->device, progress->done);
 		const enum agent_action action = agent_args_action(step.args);
-		const bool split = action == AGENT_ACTION_REBOOT && method->device_count > 1;
+		const bool split = action == AGENT_ACTION_REBOOT && progress->two_passes;
 		const bool off = split || step_leaves_off(s, &step);
 
 		if (action == AGENT_ACTION_ON)
@@ -237,10 +239,26 @@ static enum fence_outcome method_outcome(const struct fence_session *s, uint32_t
 	return FENCE_FAILED;
 }
 
+/* A device with a method of its own is left to reboot in its own way. */
+static bool has_two_passes(struct fence_session *s, const struct qd_fence_method *method)
+{
+	const struct step step =
+		step_of(s, "fence", /* method */ 0, method->device, /* device */ 0);
+	char value[sizeof("cycle")];
+
+	if (method->device_count > 1)
+		return true;
+	if (agent_args_get(step.args, "method", value, sizeof(value)) &&
+	    strcasecmp(value, "onoff") != 0)
+		return false;
+	return fence_agent_has_halves(s, FENCE_IN_CONF, step.agent);
+}
+
 static enum fence_outcome method_run(struct fence_session *s, uint32_t index,
 				     const struct qd_fence_method *method)
 {
 	struct progress progress = { .done = 0 };
+	enum fence_outcome outcome;
 	bool fenced;
 
 	if (!agent_method_fences(s->task.config, method)) {
@@ -249,10 +267,14 @@ static enum fence_outcome method_run(struct fence_session *s, uint32_t index,
 					      : "error no device");
 		return FENCE_FAILED;
 	}
+	progress.two_passes = has_two_passes(s, method);
 	fenced = method_turn_off(s, index, method, &progress);
-	if (method->device_count > 1 && progress.done > 0)
+	outcome = fenced ? method_outcome(s, index, &progress) : FENCE_FAILED;
+	if (progress.two_passes && progress.done > 0) {
+		fence_answer_early(s, outcome);
 		method_turn_on(s, index, method, &progress, fenced);
-	return fenced ? method_outcome(s, index, &progress) : FENCE_FAILED;
+	}
+	return outcome;
 }
 
 enum fence_outcome fence_methods(struct fence_session *s)

@@ -4,6 +4,7 @@
  *	session.c	the context, and its messages
  *	agent.c		run one fence agent; determine its effect and its timeout
  *	methods.c	fence and unfence a node with its devices in cluster.conf
+ *	halves.c	report a fencing between the two halves of a reboot
  *	device_test.c	test those devices, and record the ones that cannot be trusted
  *	by_pacemaker.c	have Pacemaker fence a node with its devices in the CIB
  *	pacemaker_devices.c
@@ -165,6 +166,15 @@ int fence_agent_run(struct fence_session *s, const char *agent, const char *args
  */
 enum fence_status fence_agent_status(struct fence_session *s, const char *agent, const char *args,
 				     char ret_error[RUNNER_TAIL + 1]);
+
+/* ---- halves.c ---- */
+
+/** Return true if the task wants an early answer, and the agent reboots by "off" and "on" unless it is
+ * configured otherwise. The caller may then send those two actions itself. */
+bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, const char *agent);
+
+/** Send a success as FENCE_MSG_OUTCOME, if the task wants an early answer. */
+void fence_answer_early(const struct fence_session *s, enum fence_outcome outcome);
 
 /* ---- methods.c ---- */
 

@@ -96,6 +96,8 @@ static char *task_describe(const struct fence_task *task)
 		(void)fputs("leave-off\n", out);
 	if (task->has_quorum)
 		(void)fputs("has-quorum\n", out);
+	if (task->answers_early)
+		(void)fputs("answers-early\n", out);
 	if (task->dropped_by_quorum)
 		(void)fputs("dropped-by-quorum\n", out);
 	node_write(out, task->config, task->node_id);
@@ -181,6 +183,8 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->leave_off = true;
 	else if (strcmp(key, "has-quorum") == 0)
 		task->has_quorum = true;
+	else if (strcmp(key, "answers-early") == 0)
+		task->answers_early = true;
 	else if (strcmp(key, "dropped-by-quorum") == 0)
 		task->dropped_by_quorum = true;
 	else if (strcmp(key, "timeout") == 0)
@@ -219,7 +223,7 @@ static void helper_line(struct fence_helper *helper)
 {
 	static const char kinds[] = { FENCE_MSG_STEP,	 FENCE_MSG_REASON, FENCE_MSG_DEVICE,
 				      FENCE_MSG_PROBLEM, FENCE_MSG_RESULT, FENCE_MSG_SURVEY,
-				      FENCE_MSG_OUTPUT };
+				      FENCE_MSG_OUTPUT,	 FENCE_MSG_OUTCOME };
 	const char *line = helper->line;
 
 	helper->line[helper->line_size] = '\0';

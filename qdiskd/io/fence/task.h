@@ -39,6 +39,7 @@
 #define FENCE_TASK_ACCEPT	  "accept"	   /* decide what its success proves */
 #define FENCE_TASK_METHODS	  "methods"	   /* fence with the methods of cluster.conf */
 #define FENCE_TASK_PACEMAKER	  "pacemaker"	   /* ask Pacemaker to fence */
+#define FENCE_TASK_WAKE		  "wake"	   /* make Pacemaker run its scheduler */
 #define FENCE_TASK_SURVEY	  "survey"	   /* report Pacemaker's settings and state */
 #define FENCE_TASK_TEST_METHODS	  "test-methods"   /* test the devices of cluster.conf */
 #define FENCE_TASK_TEST_PACEMAKER "test-pacemaker" /* test the devices in the CIB */
@@ -101,6 +102,8 @@ enum fence_msg {
 	FENCE_MSG_DEVICE = 'D',	 /* "METHOD DEVICE AGENT": this agent is starting; for the status */
 	FENCE_MSG_PROBLEM = 'P', /* a short description of a fault; for the status */
 	FENCE_MSG_OUTPUT = 'O',	 /* "agent fence_apc output: ...", after a failure */
+	/* An enum fence_outcome in decimal: the node is fenced, and the task goes on to turn it on. */
+	FENCE_MSG_OUTCOME = 'F',
 };
 
 /** Receives one message, without a newline. The text is valid only during the call. */
@@ -116,6 +119,7 @@ struct fence_task {
 	bool leave_off;		   /* turn the node off instead of rebooting it */
 	bool has_quorum;	   /* see qd_fences_with_quorum() */
 	bool dropped_by_quorum;	   /* see struct fence_seen */
+	bool answers_early;	   /* likewise */
 	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
 	const char *cib_path;	   /* CIB_FILE; another file in tests */
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */

@@ -495,6 +495,9 @@ static void parameters_read(const struct clusterconf_element *e, struct cib_devi
 	device->delayed |= longest_ms(e, CIB_DEVICE_DELAYS) > 0;
 	device->cycles |= may_be(e, "method", "cycle") &&
 			  !agent_has_trait(device->agent, AGENT_CYCLES_BY_DESIGN);
+	device->has_own_actions |= may_differ(e, "pcmk_reboot_action action", "reboot") ||
+				   may_differ(e, "pcmk_off_action", "off") ||
+				   may_differ(e, "pcmk_on_action", "on");
 	device->aptpl |= value_below(e, "aptpl") != NULL;
 	device->status_timeout_ms =
 		MAX(device->status_timeout_ms, longest_ms(e, "pcmk_status_timeout"));

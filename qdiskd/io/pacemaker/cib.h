@@ -57,6 +57,7 @@ struct cib_device {
 	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
 	bool aptpl;    /* it has the parameter aptpl */
 	bool cycles;   /* with method=cycle, it may report a reboot while the node still runs */
+	bool has_own_actions;	    /* a parameter replaces its reboot, off or on */
 	bool edit_restarts;	    /* see cib_edit_restarts() */
 	uint32_t status_timeout_ms; /* pcmk_status_timeout, at most QD_MS_MAX; 0 if it is not set */
 };

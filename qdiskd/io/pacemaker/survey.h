@@ -38,7 +38,7 @@ struct survey {
 	bool only_fence_qdisk;	 /* that agent is the only means of fencing in the CIB file */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
-	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its two flags are, and with any other
+	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its first three flags are, and with any other
 	 * state it is all zero. */
 	struct pacemaker_cluster cluster;
 };

@@ -46,6 +46,7 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	survey.uses_keys = cib && uses_keys(cib);
 	survey.needs_quorum = !cib || cib_fencing_needs_quorum(cib, NULL);
 	if (code != 0 && cib) {
+		survey.cluster.freezes = cib->policy == CIB_POLICY_FREEZE;
 		survey.cluster.maintenance_mode = cib->maintenance_mode;
 		survey.cluster.fencing_disabled = cib->fencing_disabled;
 	}

@@ -8,6 +8,7 @@
 #include <sys/param.h>
 
 #include "io/config/clusterconf.h"
+#include "io/system/clock.h"
 #include "io/system/libexec.h"
 
 #define SECONDS_LEN 32u
@@ -60,17 +61,41 @@ int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t limit_m
 
 /* The option --tolerance is not used, because it accepts times in the future,
  * which stay in the history after a clock that was ahead has been corrected. */
-int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t timeout_ms,
-		    uint64_t limit_ms, struct runner_job *job)
+static int switch_request(struct runner *r, const char *option, const char *node,
+			  uint64_t timeout_ms, uint64_t limit_ms, struct runner_job *job)
 {
 	char seconds[SECONDS_LEN];
-	const struct runner_command what = {
-		.args = { PACEMAKER_FENCE_TOOL, leave_off ? "--fence" : "--reboot", node,
-			  "--timeout", seconds_text("", timeout_ms, seconds) }
-	};
+	const struct runner_command what = { .args = { PACEMAKER_FENCE_TOOL, option, node,
+						       "--timeout",
+						       seconds_text("", timeout_ms, seconds) } };
 
 	*job = (struct runner_job){ .output = NULL };
 	return run(r, job, what, limit_ms);
+}
+
+int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t timeout_ms,
+		    uint64_t limit_ms, struct runner_job *job)
+{
+	return switch_request(r, leave_off ? "--fence" : "--reboot", node, timeout_ms, limit_ms,
+			      job);
+}
+
+int pacemaker_power_on(struct runner *r, const char *node, uint64_t timeout_ms, uint64_t limit_ms,
+		       struct runner_job *job)
+{
+	return switch_request(r, "--unfence", node, timeout_ms, limit_ms, job);
+}
+
+/* The value must differ from the last one. The name begins with '#', so that crm_mon does not list it. */
+int pacemaker_wake(struct runner *r, uint64_t limit_ms)
+{
+	char value[SECONDS_LEN];
+	const struct runner_command what = { .args = { "attrd_updater", "--name=#qdisk-quorate",
+						       seconds_text("--update=", clock_now_ms(),
+								    value) } };
+	struct runner_job job = { .output = NULL };
+
+	return run(r, &job, what, limit_ms);
 }
 
 int pacemaker_confirm_off(struct runner *r, const char *node, uint64_t limit_ms,

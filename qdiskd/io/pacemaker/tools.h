@@ -48,6 +48,13 @@ int pacemaker_history_fetch(struct runner *r, const char *node, uint64_t limit_m
 int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t timeout_ms,
 		    uint64_t limit_ms, struct runner_job *job);
 
+/** Have the fencer turn a node on. The parameters and the result are as for pacemaker_fence(). */
+int pacemaker_power_on(struct runner *r, const char *node, uint64_t timeout_ms, uint64_t limit_ms,
+		       struct runner_job *job);
+
+/** Update a transient attribute of this node, so that the DC runs its scheduler at once. */
+int pacemaker_wake(struct runner *r, uint64_t limit_ms);
+
 /** Tell the fencer that an administrator has turned the node off. `job` is how the command ended. */
 int pacemaker_confirm_off(struct runner *r, const char *node, uint64_t limit_ms,
 			  struct runner_job *job);

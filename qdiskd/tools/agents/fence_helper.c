@@ -17,6 +17,7 @@
 #include "fence_client.h"
 #include "tools/client/exit_status.h"
 #include "io/pacemaker/survey.h"
+#include "io/pacemaker/tools.h"
 #include "io/system/guests.h"
 #include "io/system/host.h"
 #include "daemon/status/server.h"
@@ -61,6 +62,15 @@ static enum fence_outcome task_methods(struct fence_session *s)
 {
 	fence_signals_defer();
 	return fence_methods(s);
+}
+
+static enum fence_outcome task_wake(struct fence_session *s)
+{
+	const int code = pacemaker_wake(&s->runner, s->task.base_timeout_ms);
+
+	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
+		return FENCE_UNDEFINED;
+	return code == 0 ? FENCE_SUCCEEDED : FENCE_FAILED;
 }
 
 static enum fence_outcome task_survey(struct fence_session *s)
@@ -137,6 +147,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_WAIT, fence_pacemaker_wait },
 		{ FENCE_TASK_ACCEPT, fence_pacemaker_accept },
 		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
+		{ FENCE_TASK_WAKE, task_wake },
 		{ FENCE_TASK_SURVEY, task_survey },
 		{ FENCE_TASK_LINKS, task_links },
 		{ FENCE_TASK_TEST_METHODS, fence_test },

@@ -80,3 +80,26 @@ bmc_answers() {
 	in_switch timeout 20 ipmitool -I lanplus -C 3 -H "$(bmc_address "$1")" -U fence -P secret \
 		chassis power status > /dev/null 2>&1
 }
+
+# bmc_miswire NODE POWER: give the address of the node's BMC to that of a spare machine, which is on if
+# POWER is 1. That machine is only a file, and each switching of it is one of the rig's events.
+bmc_miswire() {
+	local at=$RIG_ST/bmc-spare address
+	address=$(bmc_address "$1")
+	kill "$(in_switch ss -Hulpn "src $address" | sed -n 's/.*pid=\([0-9]*\).*/\1/p')"
+	await 30 bmc_is_gone "$address" || return 1
+	mkdir -p "$at"
+	echo "$2" > "$at/power"
+	cat > "$at/chassis" <<-END
+		#!/bin/sh
+		case "\$1 \$2" in
+		"get power") echo "power:\$(cat $at/power)" ;;
+		"set power") echo "\$3" > $at/power; echo "\$($RIG_BIN/mono) spare power \$3" >> $RIG_ST/events ;;
+		esac
+	END
+	chmod +x "$at/chassis"
+	bmc_configure "$at" "$1" "$address" "$at/chassis"
+	rig_spawn nsenter -t "$RIG_SWITCH" -n -- ipmi_sim -n -c "$at/lan.conf" -f "$at/commands" -s "$at/state"
+	await 90 bmc_answers "$1"
+}
+bmc_is_gone() { [ -z "$(in_switch ss -Huln "src $1")" ]; }

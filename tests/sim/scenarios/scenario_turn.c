@@ -21,9 +21,19 @@ static void cluster_start(struct sim_world *w, uint32_t nodes, bool freezes, uin
 							       .operation_ms = operation_ms };
 }
 
+/* Under freeze, the daemon makes the request. */
+static bool fences(const struct sim_node *n)
+{
+	for_each_node (id, n->d.params.nodes) {
+		if (n->fencing[id].in_progress && n->fencing[id].for_pacemaker)
+			return true;
+	}
+	return n->pacemaker.pending != 0;
+}
+
 static bool node_1_fences(struct sim_world *w)
 {
-	return w->node[0].pacemaker.pending != 0;
+	return fences(&w->node[0]);
 }
 
 static void network_fails(struct sim_world *w, const char *groups)
@@ -47,7 +57,7 @@ static uint32_t handovers(const struct sim_world *w)
 static void expect_winner(struct sim_world *w, uint32_t id)
 {
 	EXPECT(sim_master(w) == sim_by_id(w, id), "the wrong node is master");
-	EXPECT(sim_by_id(w, id)->co.reported_quorate, "the master has no quorum");
+	EXPECT(sim_has_turn(sim_by_id(w, id)), "the master does not have the turn");
 }
 
 /* Node 2 could fence, but its probe does not show that. */
@@ -77,6 +87,7 @@ SCENARIO(winner_passes_the_turn_only_after_its_pending_operation)
 SCENARIO(operation_that_never_ends_delays_the_handover_only_until_its_timeout)
 {
 	cluster_start(w, 2, /* freezes */ true, 1000000);
+	w->setup.fabric_fencing = true; /* so that the request is Pacemaker's */
 	network_fails(w, "ab");
 	sim_stage_wait(w, QD_TURN_MS + 110000);
 	EXPECT(handovers(w) == 0, "node 1 has passed the turn on before the timeout");
@@ -89,7 +100,7 @@ SCENARIO(operation_that_never_ends_delays_the_handover_only_until_its_timeout)
 
 SCENARIO(device_that_needs_8_seconds_costs_no_quorum)
 {
-	cluster_start(w, 2, /* freezes */ true, 8000);
+	cluster_start(w, 2, /* freezes */ false, 8000);
 	w->node[0].pacemaker.device_works = true;
 	node_1_must_keep_quorum(w);
 	network_fails(w, "ab");
@@ -136,7 +147,7 @@ static void no_side_can_fence(struct sim_world *w, const char *groups, uint32_t 
 	sim_by_id(w, serving)->pacemaker.serves = true;
 	sim_stage_networks(w, groups);
 	sim_stage_wait(w, 120000);
-	EXPECT(sim_by_id(w, serving)->co.reported_quorate, "the services have no quorum");
+	EXPECT(sim_has_turn(sim_by_id(w, serving)), "the services do not have the turn");
 	EXPECT(handovers(w) == handovers_wanted, "the number of handovers is wrong");
 }
 
@@ -277,7 +288,7 @@ static void switched_cluster_start(struct sim_world *w, uint32_t nodes, bool fre
 
 static bool some_node_fences(struct sim_world *w)
 {
-	return w->node[0].pacemaker.pending || w->node[1].pacemaker.pending;
+	return fences(&w->node[0]) || fences(&w->node[1]);
 }
 
 static bool fencing_begins_within(struct sim_world *w, uint32_t ms)

@@ -8,7 +8,7 @@
 /*
  * The fake stonith_admin. It appends its arguments to the file "calls" and prints the file "xml" as
  * the fencing history. If the file "absent" exists, the history query fails as if Pacemaker were
- * not running. A reboot blocks while the file "slow" exists. The file "xml.next" becomes the history
+ * not running. A reboot or an "on" blocks while the file "slow" exists. The file "xml.next" becomes the history
  * after the next query.
  */
 static const char stonith_script[] =
@@ -20,6 +20,7 @@ static const char stonith_script[] =
 	"  [ ! -e xml.next ] || mv xml.next xml\n"
 	"  [ ! -e absent ] || exit 121;;\n"
 	"*--reboot*) while [ -e slow ]; do sleep 0.05; done;;\n"
+	"*--unfence*) : >turning-on; while [ -e slow ]; do sleep 0.05; done; : >turned-on;;\n"
 	"esac\n";
 
 static const char agent_script[] = "#!/bin/sh\n"
@@ -349,3 +350,79 @@ TEST(request_that_loops_back_to_qdiskd_is_detected, setup)
 CASE(request_is_skipped_if_pacemaker_already_waits_for_qdiskd, setup, begin(),
      assert_true(fence_awaited(&fence, 2, now_ms())), ends(QD_FENCE_UNDEFINED),
      lacks(calls(), "--reboot"))
+
+/* ---- A reboot in halves ---- */
+
+/* An agent of the fence-agents library. */
+#define LIBRARY_AGENT                                                                       \
+	"#!/bin/sh\n# qdisk: standard fence agent\n"                                        \
+	"in=$(cat); case $*$in in *metadata*) echo '<resource-agent name=\"x\">"            \
+	"<parameters><parameter name=\"action\"/><parameter name=\"power_timeout\"/>"       \
+	"</parameters><actions>" POWER_ACTIONS "</actions></resource-agent>'; exit; esac\n" \
+	"echo \"$in\" | grep ^action= >>\"${0%/*}/calls\"\n"
+
+static void halves_begin(const char *devices)
+{
+	file("fence_test", 0755, LIBRARY_AGENT);
+	cib_write("", devices);
+	is(fence_start(&fence, 2, &(struct fence_seen){ .name = "n2", .answers_early = true }), 0);
+}
+
+static void idle_await(void)
+{
+	for (unsigned ms = 0; fence_busy(&fence, 2) && ms < WAIT_LIMIT_MS; ms += 10)
+		turn_once(10);
+	assert_false(fence_busy(&fence, 2));
+}
+
+TEST(waiting_vote_gets_its_result_before_the_node_is_turned_on, setup)
+{
+	file("slow", 0644, "");
+	halves_begin(DEVICE("f", "fence_test", ""));
+	ends(QD_FENCE_SUCCESS);
+	assert_non_null(strstr(calls(), "--fence n2"));
+	assert_true(fence_busy(&fence, 2));
+
+	/* Neither the news of that success nor the return of the node may cancel the second half. */
+	wait_for_file("turning-on");
+	heard();
+	fence_drop(&fence, 2);
+	turn_once(100);
+	assert_int_equal(unlink(in_dir("slow")), 0);
+	idle_await();
+	assert_int_equal(access(in_dir("turned-on"), F_OK), 0);
+	assert_null(strstr(notes, "abandoned"));
+}
+
+static void expect_whole_reboot(const char *devices)
+{
+	halves_begin(devices);
+	ends(QD_FENCE_SUCCESS);
+	assert_non_null(strstr(calls(), "--reboot n2"));
+	assert_null(strstr(calls(), "--unfence"));
+}
+
+TEST(device_with_its_own_reboot_action_gets_a_whole_reboot, setup)
+{
+	expect_whole_reboot(DEVICE("f", "fence_test", NVPAIR("pcmk_reboot_action", "off")));
+}
+
+TEST(device_that_cycles_gets_a_whole_reboot, setup)
+{
+	expect_whole_reboot(DEVICE("f", "fence_test", NVPAIR("method", "cycle")));
+}
+
+TEST(node_with_two_devices_gets_a_whole_reboot, setup)
+{
+	expect_whole_reboot(DEVICE("f", "fence_test", "") DEVICE("g", "fence_test", ""));
+}
+
+TEST(single_device_of_a_method_is_turned_off_and_on_for_a_waiting_vote, setup)
+{
+	with_a_method();
+	halves_begin(DEVICE("f", "fence_test", ""));
+	turn(1, WAIT_LIMIT_MS);
+	is(done_result, QD_FENCE_SUCCESS);
+	idle_await();
+	assert_non_null(strstr(calls(), "action=off\naction=on\n"));
+}

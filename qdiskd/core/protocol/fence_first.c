@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Find the lost nodes that must be fenced before this partition casts the vote.
+ *
+ * With no-quorum-policy=freeze, a lost node keeps its services until it loses power. Pacemaker starts
+ * them again as soon as it has quorum and believes that node to be down, and it can be wrong: it
+ * forgets a node that it has not met, and accepts any success of a fence device. Nothing that follows
+ * the vote is early enough to prevent that, so the vote comes last. It waits until the node has been
+ * reported as fenced and has stopped writing to the disk. Under that policy the wait stops no service.
+ *
+ * The master decides for its partition, because it does the fencing. A member that went by its own
+ * evidence could wait for a fencing that nobody starts. See qdisk-protocol(7), "Fencing before the
+ * vote". */
+#include "internal.h"
+
+/* A peer has stopped writing when it has missed this many heartbeats, for at least this long. A
+ * single miss is normal, and a node that resets itself needs 200 ms after its last read. */
+#define SILENT_MISSES 2u
+#define SILENT_MS     1000u
+
+/* A node that has just resumed or got its cable back needs about this long to rejoin. Pacemaker's own
+ * request would come no earlier. */
+#define REJOIN_MS 1000u
+
+/* ---- What the disk shows ---- */
+
+static bool still_writes(const struct qd_state *s, const struct qd_peer *m)
+{
+	if (!m->heartbeat_seen)
+		return false;
+	return m->missed < SILENT_MISSES || s->cycle.start_ms < m->last_heartbeat_ms + SILENT_MS;
+}
+
+bool block_allows_services(const struct qd_peer *m)
+{
+	const uint32_t flags = QD_EXT_PACEMAKER | QD_EXT_WAS_QUORATE;
+
+	return (m->block.ext.flags & (flags | QD_EXT_LEAVING)) == flags;
+}
+
+/* Return true if a peer that has allowed services, but whose block no longer does, has none left.
+ *
+ * A crash of corosync or of Pacemaker clears the flags too, but stops no service. The block is
+ * therefore believed only if the peer wrote it as a member, whom Pacemaker watches, or after a boot.
+ * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. */
+static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (qd_has(m->block.ext.members, s->params.node_id))
+		return true;
+	if ((m->block.ext.flags & QD_EXT_BOOTED) && m->block.incarnation != m->host_incarnation)
+		return true;
+	if (m->fence_attempts || peer_reported_as_fenced(m))
+		return false;
+	return !qd_has(s->cs.members | accounted | s->fence_first.forgettable, id);
+}
+
+/* Return true if the peer's daemon has exited cleanly without a shutdown record. Corosync's news of
+ * that may be about an earlier daemon, so it does not count against a node that is already awaited. */
+static bool has_left_without_record(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	return m->left_cleanly && !still_writes(s, m) && !qd_has(s->fence_first.nodes, id);
+}
+
+static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if ((peer_reported_as_fenced(m) && !still_writes(s, m)) || has_left_without_record(s, id))
+		return false;
+	if (block_allows_services(m))
+		return true;
+	return m->host_incarnation && !has_given_up_services(s, id, accounted);
+}
+
+/* Update qd_peer.host_incarnation, and return the peers for which it is set. */
+static qd_mask hosts_update(struct qd_state *s, qd_mask accounted)
+{
+	qd_mask hosts = 0;
+
+	for_each_node (id, peers(s)) {
+		struct qd_peer *m = peer_mut(s, id);
+
+		if (!may_host_services(s, id, accounted))
+			m->host_incarnation = 0;
+		else if (block_allows_services(m))
+			m->host_incarnation = m->block.incarnation;
+		hosts |= m->host_incarnation ? qd_bit(id) : 0;
+	}
+	return hosts;
+}
+
+/* ---- What Pacemaker knows ---- */
+
+/* Record the absent nodes that Pacemaker may take for cleanly stopped although they have failed. That
+ * happens to a node that is lost while the local Pacemaker joins, and to every absent node when the
+ * status of a new member replaces the local one. */
+static void forgettable_update(struct qd_state *s, const struct qd_input *in, qd_mask absent)
+{
+	struct qd_fence_first *f = &s->fence_first;
+	const bool joins = in->fencing.pacemaker_may_run &&
+			   !qd_has(in->probe.progress.accounted, s->params.node_id);
+
+	if (s->cs.members & ~f->members)
+		f->forgettable = absent;
+	f->forgettable = (f->forgettable | (joins ? f->members : 0)) & absent;
+	f->members = s->cs.members;
+}
+
+/* ---- The wait ---- */
+
+/* Return true if a withheld vote would keep Pacemaker from acting, and this node can end the wait. */
+static bool wait_applies(const struct qd_state *s, const struct qd_input *in)
+{
+	if (!in->fencing.fences_first || !s->params.fencing || qd_fencing_suspended(s, in->now_ms))
+		return false;
+	if (node_votes(&s->params, s->cs.members) >= configured_quorum(&s->params))
+		return false;
+	return !disk_is_lost(s);
+}
+
+/* Return the lost hosts for which this node's own evidence calls for the wait.
+ *
+ * A silent node is left to Pacemaker while that knows of it, so that a loss of power costs no time. A
+ * doubt lasts, because a target falls silent before its fencing has ended. */
+static qd_mask awaited_hosts(const struct qd_state *s, qd_mask hosts)
+{
+	qd_mask awaited = 0;
+
+	for_each_node (id, hosts) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		if (m->fence_op != QD_FENCE_OP_UNDEFINED &&
+		    (qd_has(s->fence_first.doubted, id) || still_writes(s, m)))
+			awaited |= qd_bit(id);
+	}
+	return awaited;
+}
+
+/* Return the block of a master that is another member and knows this membership, or NULL. */
+static const struct qd_block *deciding_block(const struct qd_state *s)
+{
+	const struct qd_block *b;
+
+	if (!qd_has(peers(s) & s->cs.members, s->master))
+		return NULL;
+	b = &peer_of(s, s->master)->block;
+	return !b->has_ext || qd_ring_id_equal(b->ext.ring, s->cs.ring) ? b : NULL;
+}
+
+void fence_first_update(struct qd_state *s, const struct qd_input *in)
+{
+	struct qd_fence_first *f = &s->fence_first;
+	const qd_mask accounted = in->probe.progress.accounted;
+	const qd_mask absent = s->cs.members ? peers(s) & ~s->cs.members : 0;
+	const struct qd_block *master = deciding_block(s);
+	qd_mask hosts;
+
+	forgettable_update(s, in, absent);
+	hosts = hosts_update(s, accounted) & absent & ~in->fencing.no_device;
+	f->doubted = (f->doubted | f->forgettable | ~accounted) & absent;
+	f->nodes = wait_applies(s, in) ? awaited_hosts(s, hosts) : 0;
+	f->doubted |= f->nodes;
+	f->waits = master ? (master->ext.flags & QD_EXT_FENCES_FIRST) != 0 : f->nodes != 0;
+	if (!f->waits)
+		f->nodes = 0;
+}
+
+/* A node that Pacemaker has seen leave, and does not want fenced, has probably stopped cleanly. Its
+ * block gets the time to say so. */
+uint64_t fence_first_due_ms(const struct qd_state *s, uint32_t id)
+{
+	const uint64_t due_ms = s->guard.membership.since_ms + REJOIN_MS;
+
+	if (qd_has(s->unclean | s->fence_first.forgettable, id))
+		return due_ms;
+	return due_ms + s->params.token_ms + s->params.consensus_ms;
+}
+
+void fence_first_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	const bool waited = s->fence_first.waits;
+
+	fence_first_update(s, in);
+
+	/* Both the fencing and the vote follow a read, and neither should wait for a tick. */
+	if (waited && !s->fence_first.waits)
+		out->want_immediate_cycle = true;
+	for_each_node (id, s->role == QD_STATE_MASTER ? s->fence_first.nodes : 0) {
+		const uint64_t due_ms = fence_first_due_ms(s, id);
+
+		if (check_deadline(s, due_ms, in->now_ms) && s->cycle.start_ms < due_ms)
+			out->want_immediate_cycle = true;
+	}
+}

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Scenarios in which a lost node may keep its services. See qdisk-protocol(7), "Fencing before the
+ * vote". */
+#include "../sim.h"
+
+#define OPERATION_MS 2000u
+
+/* Corosync's wait, an election, a second for the node to rejoin, the fencing and a silent second. */
+#define TAKEOVER_MS 15000u
+
+/* The last node runs the services, and loses every split because it is alone and reaches no device. */
+static struct sim_node *cluster_start(struct sim_world *w, struct sim_setup setup)
+{
+	sim_stage(w, setup);
+	for (uint32_t i = 0; i < setup.nodes; i++)
+		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
+							       .freezes = true,
+							       .device_works = i + 1 < setup.nodes,
+							       .operation_ms = OPERATION_MS };
+	sim_stage_wait(w, 20000);
+	w->node[setup.nodes - 1].pacemaker.serves = true;
+	return &w->node[setup.nodes - 1];
+}
+
+static void isolate_last_node(struct sim_world *w)
+{
+	sim_stage_networks(w, &"aaab"[4 - w->setup.nodes]);
+}
+
+static bool is_quorate_without(const struct sim_node *n, const struct sim_node *lost)
+{
+	return n->co.reported_quorate && !qd_has(n->co.reported_view, lost->id);
+}
+
+/* Let time pass, and fail if another node is quorate without `lost` while that has power. */
+static void watch(struct sim_world *w, const struct sim_node *lost, uint32_t ms)
+{
+	for (; ms >= 10 && !w->check.failed; ms -= 10) {
+		sim_stage_wait(w, 10);
+		for (uint32_t i = 0; lost->on && i < w->setup.nodes; i++)
+			EXPECT(!is_quorate_without(&w->node[i], lost), "the vote has not waited");
+	}
+}
+
+static void expect_takeover(struct sim_world *w, const struct sim_node *lost)
+{
+	watch(w, lost, TAKEOVER_MS);
+	EXPECT(!lost->on, "the lost node still runs");
+	for (uint32_t i = 0; i + 1 < w->setup.nodes; i++)
+		EXPECT(is_quorate_without(&w->node[i], lost), "a survivor has no quorum");
+}
+
+static uint32_t fencings(const struct sim_world *w)
+{
+	return sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0);
+}
+
+static bool node_1_fences(struct sim_world *w)
+{
+	return w->node[0].fencing[w->setup.nodes].in_progress;
+}
+
+static bool node_1_waits(struct sim_world *w)
+{
+	return w->node[0].d.engine.state.vote.reason == QD_REASON_FENCE_FIRST;
+}
+
+SCENARIO(vote_follows_the_fencing_of_a_separated_node)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		const struct sim_node *lost = cluster_start(w, sim_stage_default_times(nodes));
+
+		isolate_last_node(w);
+		expect_takeover(w, lost);
+		EXPECT(fencings(w) == 1, "the node was not fenced exactly once");
+	}
+}
+
+SCENARIO(vote_follows_the_reset_of_a_node_with_a_wrong_plug)
+{
+	for (uint32_t i = 0; i < 6; i++) {
+		struct sim_setup setup = sim_stage_default_times(2 + i / 2);
+		const struct sim_node *lost;
+
+		setup.without_cluster_conf = i % 2 ? UINT32_MAX : 0;
+		setup.outage_mode = i % 2;
+		lost = cluster_start(w, setup);
+		w->setup.wrong_plugs = qd_bit(lost->id);
+		isolate_last_node(w);
+		expect_takeover(w, lost);
+		EXPECT(lost->self_fenced, "the node has not reset itself");
+	}
+}
+
+SCENARIO(vote_follows_the_silence_of_a_node_whose_device_answers_early)
+{
+	const struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	w->setup.devices_answer_early = true;
+	isolate_last_node(w);
+	expect_takeover(w, lost);
+}
+
+SCENARIO(vote_follows_the_reset_of_a_node_whose_corosync_has_crashed)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_node *lost = cluster_start(w, sim_stage_default_times(nodes));
+
+		w->setup.wrong_plugs = qd_bit(lost->id);
+		sim_corosync_stop(w, lost, /* clean */ false);
+		expect_takeover(w, lost);
+	}
+}
+
+SCENARIO(node_that_is_lost_while_pacemaker_joins_is_fenced)
+{
+	for (int crashes = 0; crashes <= 1; crashes++) {
+		struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+		w->setup.pacemaker_forgets = true;
+		w->node[0].pacemaker.started_at = w->now;
+		if (crashes)
+			sim_corosync_stop(w, lost, /* clean */ false);
+		else
+			isolate_last_node(w);
+		expect_takeover(w, lost);
+		EXPECT(lost->forgotten, "Pacemaker has not forgotten the node");
+	}
+}
+
+SCENARIO(loss_of_power_costs_the_survivors_no_quorum)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_node *lost = cluster_start(w, sim_stage_default_times(nodes));
+
+		w->goal.quorate = (1u << (nodes - 1)) - 1;
+		w->goal.quorate_from = w->now;
+		w->goal.quorate_name = "survivor-quorum";
+		sim_power_off(w, lost, "loses power");
+		expect_takeover(w, lost);
+	}
+}
+
+SCENARIO(quick_clean_stop_of_pacemaker_and_corosync_gets_no_node_fenced)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_node *n = cluster_start(w, sim_stage_default_times(nodes));
+
+		sim_corosync_stop(w, n, /* clean */ true);
+		sim_stage_wait(w, 1000);
+		EXPECT(is_quorate_without(&w->node[0], n), "the others have no quorum");
+		sim_stage_wait(w, 60000);
+		EXPECT(n->on && !fencings(w), "the node was fenced");
+	}
+}
+
+SCENARIO(lost_node_that_rejoins_within_a_second_is_not_fenced)
+{
+	const struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	isolate_last_node(w);
+	EXPECT(sim_stage_until(w, 100, node_1_waits), "node 1 does not wait");
+	sim_stage_networks(w, "aa");
+	sim_stage_wait(w, 30000);
+	EXPECT(lost->on && !fencings(w), "the node was fenced");
+	EXPECT(sim_stage_settled(w), "the pair has not recovered");
+}
+
+SCENARIO(lost_node_that_rejoins_during_a_failing_attempt_is_not_evicted)
+{
+	const struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	w->node[0].pacemaker.device_works = false;
+	w->node[0].pacemaker.operation_ms = 8000;
+	isolate_last_node(w);
+	EXPECT(sim_stage_until(w, 100, node_1_fences), "node 1 does not fence");
+	sim_stage_networks(w, "aa");
+	sim_stage_wait(w, 30000);
+	EXPECT(lost->on && !sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0), "the node was evicted");
+	EXPECT(sim_stage_settled(w), "the pair has not recovered");
+}
+
+SCENARIO(confirmation_ends_the_wait_for_a_fencing_that_fails)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_node *lost = cluster_start(w, sim_stage_default_times(nodes));
+
+		for (uint32_t i = 0; i < nodes; i++)
+			w->node[i].pacemaker.device_works = false;
+		sim_corosync_stop(w, lost, /* clean */ false);
+		watch(w, lost, 30000);
+		sim_power_off(w, lost, "is switched off");
+		sim_stage_wait(w, 10000);
+		EXPECT(!w->node[0].co.reported_quorate, "silence alone has ended the wait");
+		EXPECT(qd_peer_awaited(&w->node[0].d.engine.state, lost->id), "no node is awaited");
+		EXPECT(sim_confirm(w, &w->node[0], lost->id), "the confirmation is refused");
+		expect_takeover(w, lost);
+	}
+}
+
+SCENARIO(restarted_daemon_fences_the_lost_node_before_it_votes)
+{
+	const struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	w->node[0].pacemaker.device_works = false;
+	isolate_last_node(w);
+	EXPECT(sim_stage_until(w, 100, node_1_fences), "node 1 does not fence");
+	w->node[1].hang_until = SIM_NEVER; /* silent, but not stopped */
+	watch(w, lost, 15000);
+	sim_daemon_kill(w, &w->node[0]);
+	sim_daemon_start(w, &w->node[0]);
+	watch(w, lost, 15000);
+	w->node[0].pacemaker.device_works = true;
+	watch(w, lost, 60000);
+	expect_takeover(w, lost);
+}
+
+/* A master that does not wait behaves like a daemon of release 1.0. */
+SCENARIO(member_does_not_wait_for_a_master_that_does_not_fence_first)
+{
+	const struct sim_node *lost = cluster_start(w, sim_stage_default_times(3));
+
+	w->node[0].pacemaker.freezes = false;
+	w->node[0].pacemaker.device_works = w->node[1].pacemaker.device_works = false;
+	w->node[0].pacemaker.operation_ms = w->node[1].pacemaker.operation_ms = 30000;
+	isolate_last_node(w);
+	sim_stage_wait(w, TAKEOVER_MS);
+	EXPECT(is_quorate_without(&w->node[1], lost), "node 2 waits for a fencing");
+}
+
+SCENARIO(vote_does_not_wait_while_fencing_is_suspended)
+{
+	const struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	w->node[0].pacemaker.device_works = false;
+	qd_engine_maintenance(&w->node[0].d.engine, 600);
+	isolate_last_node(w);
+	sim_stage_wait(w, TAKEOVER_MS);
+	EXPECT(is_quorate_without(&w->node[0], lost) && !fencings(w), "node 1 fences first");
+}

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Where Pacemaker runs the services, and the property service-runs-once of qdisk-proof(7).
+ *
+ * Each partition goes by its own knowledge, which a fence device or Pacemaker's memory can falsify. Under
+ * "stop", services end as soon as Pacemaker learns that it has lost quorum. A crash of corosync ends
+ * none. */
+#include "sim.h"
+
+static bool stops_services(const struct sim_node *n)
+{
+	return !n->pacemaker.freezes && n->co.up && !n->frozen && !n->co.reported_quorate;
+}
+
+/* Return true if the disk could not show that `host` is running, at some time since it left `n`. */
+static bool lacks_witness(const struct sim_node *n, const struct sim_node *host)
+{
+	const uint64_t since = n->pacemaker.target[host->id].member_at;
+
+	return host->standing.diskless_at >= since || n->standing.diskless_at >= since;
+}
+
+static void start_check(struct sim_world *w, const struct sim_node *n, const struct sim_node *host)
+{
+	const sim_exceptions exceptions = EXCEPTION(no_witness, lacks_witness(n, host)) |
+					  EXCEPTION(stop_policy, !n->pacemaker.freezes);
+
+	/* Only a device that has lied, or a Pacemaker that has forgotten, can excuse anything. */
+	sim_fail_unless(w, host->undead || host->forgotten ? exceptions : 0, "service-runs-once",
+			n->id, "starts the services while another node still runs them");
+}
+
+void sim_services_step(struct sim_world *w)
+{
+	struct sim_node *n = &w->node[sim_random(w, 0, w->setup.nodes - 1)];
+	qd_mask hosts = 0;
+
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		struct sim_pacemaker *p = &w->node[i].pacemaker;
+
+		p->serves = p->serves && !stops_services(&w->node[i]);
+		hosts |= p->serves ? qd_bit(w->node[i].id) : 0;
+	}
+	if (!sim_may_serve(w, n) || (hosts & n->co.reported_view))
+		return;
+	sim_trace_add(w, n->id, "Pacemaker starts the services", 0, 0, 0);
+	for_each_node (id, hosts)
+		start_check(w, n, sim_by_id(w, id));
+	n->pacemaker.serves = true;
+}
