@@ -222,6 +222,12 @@ define demo_failover
 	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/failover.sh
 endef
+define demo_wrong-plug
+	$(Q)tests/lib/tools/packages.sh --rig
+	$(Q)tests/lib/tools/packages.sh
+	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/wrong_plug.sh
+endef
 
 .PHONY: playground
 playground:
@@ -420,6 +426,7 @@ help:
 	@echo 'Try:'
 	@echo '  demo            show a lost disk, a partition and power cuts on three nodes'
 	@echo '                  DEMO=failover shows a web server under Pacemaker instead'
+	@echo '                  DEMO=wrong-plug shows a pair that survives a wrong BMC address'
 	@echo '  playground      open a shell with a live pair that you can break'
 	@echo '  bench           compare with two_node, qnetd, sbd and fencing; three hours'
 	@echo '                  BENCH=quick compares only failovers, in fifteen minutes'

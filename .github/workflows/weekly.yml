@@ -21,6 +21,7 @@ jobs:
           - check TESTS=mutants
           - lint LINT=memory
           - demo DEMO=failover
+          - demo DEMO=wrong-plug
           - check-debian13
           - check-release
           - soak-vm
