@@ -40,19 +40,23 @@ bool block_allows_services(const struct qd_peer *m)
 /* Return true if a peer that has allowed services, but whose block no longer does, has none left.
  *
  * A crash of corosync or of Pacemaker clears the flags too, but stops no service. The block is
- * therefore believed only if the peer wrote it as a member, whom Pacemaker watches, or after a boot.
- * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. */
+ * therefore enough only after a boot, or if it is the shutdown record of a member. Otherwise Pacemaker
+ * must have seen the peer leave cleanly, and not merely have heard of a fencing. A member without a
+ * working corosync is inactive, and has yet to be dropped. */
 static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
 {
 	const struct qd_peer *m = peer_of(s, id);
+	const struct qd_status_ext *ext = &m->block.ext;
 
-	if (qd_has(m->block.ext.members, s->params.node_id))
+	if ((ext->flags & QD_EXT_LEAVING) && qd_has(ext->members, s->params.node_id))
 		return true;
-	if ((m->block.ext.flags & QD_EXT_BOOTED) && m->block.incarnation != m->host_incarnation)
+	if ((ext->flags & QD_EXT_BOOTED) && m->block.incarnation != m->host_incarnation)
 		return true;
+	if (qd_has(s->cs.members, id))
+		return state_is_active(m->block.state) && !qd_has(accounted, id);
 	if (m->fence_attempts || peer_reported_as_fenced(m))
 		return false;
-	return !qd_has(s->cs.members | accounted | s->fence_first.forgettable, id);
+	return !qd_has(accounted | s->fence_first.forgettable, id);
 }
 
 /* Return true if the peer's daemon has exited cleanly without a shutdown record. Corosync's news of

@@ -112,6 +112,18 @@ SCENARIO(vote_follows_the_reset_of_a_node_whose_corosync_has_crashed)
 	}
 }
 
+/* A call to a corosync that has crashed blocks for two seconds, and Pacemaker is seen to end first. */
+SCENARIO(node_whose_pacemaker_seems_to_end_before_its_corosync_is_awaited)
+{
+	struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	w->setup.wrong_plugs = qd_bit(lost->id);
+	lost->pacemaker.has_exited = true;
+	sim_stage_wait(w, 1500);
+	sim_corosync_stop(w, lost, /* clean */ false);
+	expect_takeover(w, lost);
+}
+
 SCENARIO(node_that_is_lost_while_pacemaker_joins_is_fenced)
 {
 	for (int crashes = 0; crashes <= 1; crashes++) {
