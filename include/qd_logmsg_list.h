@@ -83,6 +83,8 @@ LOGMSG(BID, DEBUG, NULL, "Making bid for master (%A)")
 LOGMSG(BID_RESCINDED, DEBUG, NULL, "withdrawing the bid for master in favor of node %M")
 /* The node may still be master, or its vote may still count in another partition. a is 0 if its
  * slot is unreadable; qd_logmsg_format() then uses a different text. */
+LOGMSG(BID_AWAITS_REQUEST, NOTICE, NULL,
+       "waiting to become master: node %N has requested a fencing that may still take effect")
 LOGMSG(BID_HELD, NOTICE, NULL,
        "waiting up to %A ms to become master: node %N may still be master, or its vote may still "
        "count in another partition. If you have verified that the node is powered off, run "
@@ -270,7 +272,7 @@ REASON(TURN_OVER, "this partition has not fenced the other one in time")
 REASON(UNCONTESTED, "this partition is a majority of the nodes, or the only other node has stopped")
 /* See qdiskd/core/protocol/startup_wait.c. */
 REASON(STARTUP_WAIT, "waiting for a missing node; start it, or see 'qdisk-tool status'")
-/* See qdiskd/core/protocol/turn.c. */
+/* See qdiskd/core/protocol/network_wait.c. */
 REASON(NETWORK_WAIT,
        "all nodes have lost their links; waiting for the network to return before one fences another")
 /* See qdiskd/core/protocol/fence_first.c. */

@@ -58,14 +58,8 @@ void sim_standing_update(const struct sim_world *w, struct sim_node *n)
 			s->merged_at = n->co.ring_at;
 		s->ring = n->co.ring;
 		s->members = n->co.members;
-		s->quorate = s->had_quorum = false;
 		s->troubled_at = n->co.ring_at;
 	}
-	if (sim_has_turn(n) && !s->quorate)
-		s->got_quorum_unplugged =
-			n->pacemaker.network == (QD_EXT_NO_CARRIER | QD_EXT_GATEWAY_SILENT);
-	s->had_quorum |= s->quorate && !sim_has_turn(n);
-	s->quorate = sim_has_turn(n);
 }
 
 bool sim_may_serve(const struct sim_world *w, const struct sim_node *n)
@@ -95,13 +89,21 @@ static bool could_take_over(const struct sim_world *w, const struct sim_node *n)
 	       w->now >= n->hang_until && !n->d.engine.state.starting.awaited;
 }
 
-/* Return a node whose partition could take over while no partition has done so, or NULL. */
+/* The clients are behind the gateway. */
+static bool serves_clients(const struct sim_world *w, const struct sim_node *n)
+{
+	if (!n->pacemaker.serves || n->frozen)
+		return false;
+	return !w->setup.gateway_in_group_0 || sim_reaches_room(w, n, w->setup.second_room.gateway);
+}
+
+/* Return a node whose partition could take over while the services are out of reach, or NULL. */
 static const struct sim_node *waiting_node(const struct sim_world *w)
 {
 	const struct sim_node *found = NULL;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		if (sim_may_serve(w, &w->node[i]))
+		if (sim_may_serve(w, &w->node[i]) || serves_clients(w, &w->node[i]))
 			return NULL;
 		if (!found && could_take_over(w, &w->node[i]))
 			found = &w->node[i];
@@ -119,8 +121,6 @@ static sim_exceptions holder_exceptions(const struct sim_node *holder, const str
 
 	return EXCEPTION(unlimited_turn,
 			 qd_is_majority(holder->co.members, nodes) || p->has_fenced) |
-	       EXCEPTION(used_turn,
-			 n->standing.had_quorum && !holder->standing.got_quorum_unplugged) |
 	       EXCEPTION(kept_services, p->serves && !p->freezes && !passed_probe);
 }
 

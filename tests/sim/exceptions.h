@@ -42,7 +42,6 @@
 	X(missed_separation)  \
 	X(different_rounds)   \
 	X(unlimited_turn)     \
-	X(used_turn)          \
 	X(kept_services)      \
 	X(no_witness)         \
 	X(stop_policy)

@@ -421,9 +421,23 @@ bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 	return qd_guard_mark_conflicts(&s->guard, &s->params, id);
 }
 
+/* A request cannot be canceled, whatever has cost its sender the master role. If this partition fenced
+ * the sender meanwhile, both sides would lose power. A sender that has fallen silent cannot report the
+ * end of its request, which is then assumed to take fence_delay. */
+bool peer_may_be_fencing_us(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (!(m->block.ext.flags & QD_EXT_REQUESTS) || qd_has(s->cs.members, id) || peer_fenced(m))
+		return false;
+	return m->heartbeat_seen &&
+	       s->cycle.start_ms < m->last_heartbeat_ms + s->params.fence_delay_ms;
+}
+
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
-	return guard_waits_for(s, id, now_ms) || may_still_be_master(s, id);
+	return guard_waits_for(s, id, now_ms) || may_still_be_master(s, id) ||
+	       peer_may_be_fencing_us(s, id);
 }
 
 bool elect_read_due(struct qd_state *s, uint64_t now_ms)
@@ -463,6 +477,10 @@ static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 	/* That wait has no time limit, and its own message. */
 	if (qd_has(qd_outage_blockers(s), id))
 		return;
+	if (peer_may_be_fencing_us(s, id)) {
+		logmsg_add(out, QD_LOGMSG_BID_AWAITS_REQUEST, id, 0, 0);
+		return;
+	}
 	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))
 		until_ms = qd_guard_mark_expiry_ms(&s->guard, &s->params, id);
 	else if (qd_guard_restart_blocker(&s->guard, &s->params, now_ms) == id)

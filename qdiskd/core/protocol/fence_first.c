@@ -59,13 +59,16 @@ static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask
 	return !qd_has(accounted | s->fence_first.forgettable, id);
 }
 
-/* Return true if the peer's daemon has exited cleanly without a shutdown record. Corosync's news of
- * that may be about an earlier daemon, so it does not count against a node that is already awaited. */
+/* Return true if the peer has stopped while the disk could not record that: its daemon has exited
+ * cleanly, or it was fenced in outage mode. Corosync's news of an exit may be about an earlier daemon,
+ * so this does not count against a node that is already awaited. */
 static bool has_left_without_record(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	return m->left_cleanly && !still_writes(s, m) && !qd_has(s->fence_first.nodes, id);
+	if (still_writes(s, m) || qd_has(s->fence_first.nodes, id))
+		return false;
+	return m->left_cleanly || qd_has(s->guard.outage.stopped, id);
 }
 
 static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask accounted)

@@ -98,6 +98,16 @@ void fence_op_end(struct qd_peer *m, enum qd_fence_result result)
 	}
 }
 
+/* A target loses power, and so is no longer separated, before its operation ends. */
+bool daemon_is_fencing(const struct qd_state *s)
+{
+	for_each_node (id, peers(s)) {
+		if (qd_peer_being_fenced(peer_of(s, id)))
+			return true;
+	}
+	return false;
+}
+
 uint64_t fence_pause_ms(uint32_t attempts)
 {
 	uint32_t doublings = 0;

@@ -201,7 +201,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 	};
 	memcpy(ext->node_name, s->params.node_name, sizeof(ext->node_name));
 	memcpy(ext->version, version, sizeof(ext->version));
-	ext->flags |= fencing_input_flags(in);
+	ext->flags |= fencing_input_flags(in) | turn_flags(s, in);
 	ext->flags |= s->fence_first.nodes ? QD_EXT_FENCES_FIRST : 0u;
 	ext->flags |= s->params.rejoins ? QD_EXT_REJOINS : 0u;
 }

@@ -132,7 +132,7 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 		p->results |= QD_EXT_FENCING_FAILS;
 }
 
-/* Return true if the wait for the network in qdiskd/core/protocol/turn.c is available.
+/* Return true if the wait in qdiskd/core/protocol/network_wait.c is available.
  *
  * It costs quorum, which must not stop a service or reset a node of a pair. A larger cluster would
  * lose quorum without a quorum disk too, and in outage mode its single nodes get no vote anyway. */
@@ -187,6 +187,15 @@ static bool is_majority(const struct qd_state *s, uint32_t votes)
 	return 2 * votes > node_votes(&s->params, s->params.nodes);
 }
 
+static bool reaches_outside_device(const struct qd_state *s, qd_mask members, qd_mask running)
+{
+	for_each_node (id, nodes_with(s, running, QD_EXT_CAN_FENCE)) {
+		if (!qd_has(members, probe_target(s->partition.nodes, id)))
+			return true;
+	}
+	return false;
+}
+
 /* A majority of the nodes would keep quorum without the quorum disk. It must not lose because a
  * single probe is slow, so it counts as able to fence until its fencing has failed. */
 static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask running)
@@ -195,11 +204,7 @@ static bool can_fence_others(const struct qd_state *s, qd_mask members, qd_mask 
 		return false;
 	if (is_majority(s, node_votes(&s->params, members)))
 		return true;
-	for_each_node (id, nodes_with(s, running, QD_EXT_CAN_FENCE)) {
-		if (!qd_has(members, probe_target(s->partition.nodes, id)))
-			return true;
-	}
-	return false;
+	return reaches_outside_device(s, members, running);
 }
 
 /* Return true if the partition runs services that should stay there.
@@ -370,6 +375,14 @@ static bool is_unplugged(const struct qd_state *s, qd_mask members)
 {
 	return qd_count(members) == 1 && !has_carrier(s, members) &&
 	       !nodes_with(s, members, QD_EXT_CAN_FENCE);
+}
+
+uint32_t partition_reach(const struct qd_state *s)
+{
+	const qd_mask own = s->cs.members & (s->up | qd_bit(s->params.node_id));
+
+	return (reaches_outside_device(s, s->cs.members, own) ? QD_EXT_CAN_FENCE : 0u) |
+	       (nodes_with(s, own, QD_EXT_GATEWAY_ANSWERS) ? QD_EXT_GATEWAY_ANSWERS : 0u);
 }
 
 qd_mask partition_rivals(const struct qd_state *s)
@@ -544,7 +557,11 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 	    (s->role != QD_STATE_MASTER && s->master_count))
 		p->successor = 0;
 	late_membership_step(s, in->now_ms, out);
-	if (s->role == QD_STATE_MASTER && !p->successor && left)
+
+	/* A request from before this split may still take effect. The other side would have to wait for
+	 * it, so this one has the first turn. */
+	if (s->role == QD_STATE_MASTER && !p->successor && left &&
+	    !(in->probe.progress.pending & left))
 		successor_choose(s, left, out);
 }
 

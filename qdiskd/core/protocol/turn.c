@@ -10,108 +10,15 @@
  *   3. The master names a successor and steps down.
  *
  * Once an operation has succeeded, even in step 2, the partition casts the vote and its turn has no
- * limit. No turn begins while no node has a network; see network_wait_step(). Like the
+ * limit. A partition that could not fence because its network was away gets its turn back. No turn begins while no node has a network; see network_wait.c. Like the
  * ranking, this file only affects who is elected and when. See qdisk-protocol(7), "If fencing fails". */
 #include "internal.h"
 
 /* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */
 #define LAST_REQUEST_MS 1000u
 
-/* The longest wait for the network once a node has carrier again. It covers the start of a switch,
- * and ends because a device may be able to fence although it fails every probe. */
-#define NETWORK_WAIT_MS 300000u
-
-/* The time within which a gateway or a fence device answers a ping. */
-#define PING_MS 1000u
-
-/* A target loses power, and so is no longer separated, before its operation ends. */
-static bool daemon_is_fencing(const struct qd_state *s)
-{
-	for_each_node (id, peers(s)) {
-		if (qd_peer_being_fenced(peer_of(s, id)))
-			return true;
-	}
-	return false;
-}
-
-/* ---- The wait for the network ---- */
-
-/* Nodes that have merged into a majority have a network too, even if nothing answers their probes. */
-static bool network_answers(const struct qd_state *s)
-{
-	for_each_node (id, s->partition.separated) {
-		const qd_mask members = peer_of(s, id)->block.ext.members;
-
-		if (!qd_has(members, s->params.node_id) && qd_is_majority(members, s->params.nodes))
-			return true;
-	}
-	return partition_nodes_with(s, QD_EXT_CAN_FENCE | QD_EXT_GATEWAY_ANSWERS) != 0;
-}
-
-/* Record from when until when no node had a network. Silence alone does not begin that time,
- * because many gateways and fence devices ignore pings. Carrier alone does not end it, because a
- * switch raises its links before it forwards. */
-static void silence_track(struct qd_state *s, uint64_t now_ms)
-{
-	struct qd_network_wait *wait = &s->network_wait;
-
-	if (network_answers(s))
-		return;
-	if (partition_nodes_with(s, QD_EXT_NO_CARRIER) == s->params.nodes)
-		wait->no_carrier_ms = now_ms;
-	if (!wait->silent_from_ms)
-		wait->silent_from_ms = wait->no_carrier_ms;
-	if (wait->silent_from_ms && now_ms <= wait->no_carrier_ms + NETWORK_WAIT_MS)
-		wait->silent_to_ms = now_ms;
-}
-
-/* Return true if this separated node should wait for the network, or for corosync to notice its return. */
-static bool network_wait_applies(const struct qd_state *s)
-{
-	const struct qd_network_wait *wait = &s->network_wait;
-	const uint64_t prompt_ms = PING_MS + 2 * (uint64_t)s->longest_interval_ms;
-
-	if (!s->partition.may_wait || !wait->silent_from_ms)
-		return false;
-
-	/* A prompt answer shows that only a direct cable has failed. After a late one, the switch may
-	 * have returned just too late to prevent the partition. */
-	return !network_answers(s) || wait->silent_to_ms - wait->silent_from_ms >= prompt_ms;
-}
-
-/* Withhold the vote while the only switch restarts. Pacemaker's request would keep retrying,
- * and reset a healthy node when the network returns. All nodes run this, because any may become
- * master. See qdisk-protocol(7), "If all nodes lose the network". */
-static void network_wait_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
-{
-	struct qd_network_wait *wait = &s->network_wait;
-
-	if (!s->partition.nodes || (wait->settled && !s->partition.separated))
-		*wait = (struct qd_network_wait){ 0 };
-	if (s->partition.nodes)
-		silence_track(s, in->now_ms);
-	if (!s->partition.separated)
-		return;
-
-	/* With the vote, Pacemaker may have sent a request, so the turn has to end in the usual way.
-	 * A vote that is withheld for a fencing has sent nothing until that fencing begins. */
-	wait->settled |= is_cast_here(s) || (s->fence_first.nodes && daemon_is_fencing(s));
-	if (!wait->settled && network_wait_applies(s))
-		wait->settled = wait->active = true;
-	if (qd_is_majority(s->cs.members, s->params.nodes))
-		wait->active = false;
-	if (!wait->active)
-		return;
-	if (in->now_ms >= wait->silent_to_ms + s->params.token_ms + s->params.consensus_ms) {
-		wait->active = false;
-		partition_rank_again(s, out);
-	} else if (in->now_ms >= wait->next_probe_ms) {
-		wait->next_probe_ms = in->now_ms + QD_PROBE_PERIOD_MS;
-		s->outage.probe_id++;
-	}
-}
-
-/* ---- The turn ---- */
+/* A target that has missed more heartbeats than this is in no position to become master. */
+#define TARGET_MISSES_MAX 2u
 
 /* Return the separated nodes that ought to be fenced. Without Pacemaker, the daemon fences a running
  * node only on request, so these are only the nodes for which a request has failed. */
@@ -189,8 +96,73 @@ static void turn_pass(struct qd_state *s, uint32_t successor, const struct qd_in
 		return;
 	s->partition.successor = successor;
 	s->partition.had_turn = true;
+	s->partition.lacked = ~partition_reach(s) & (QD_EXT_CAN_FENCE | QD_EXT_GATEWAY_ANSWERS);
 	s->partition.results |= QD_EXT_FENCING_FAILS;
 	logmsg_add(out, QD_LOGMSG_TURN_PASSED, successor, 0, 0);
+}
+
+/* ---- A used turn ---- */
+
+/* Every member of a partition that has had its turn keeps probing, because only some probe the device
+ * of a node outside it. */
+static void probes_repeat(struct qd_state *s, uint64_t now_ms)
+{
+	struct qd_partition *p = &s->partition;
+
+	p->probes_again = qd_has(p->separated, p->probe_target) && !daemon_is_fencing(s) &&
+			  !qd_has(s->cs.members, s->master) && !(p->results & QD_EXT_CAN_FENCE) &&
+			  (partition_nodes_with(s, QD_EXT_FENCING_FAILS) & s->cs.members);
+	if (!p->probes_again || now_ms < p->next_probe_ms)
+		return;
+	p->next_probe_ms = now_ms + QD_PROBE_PERIOD_MS;
+	s->outage.probe_id++;
+}
+
+/* Return true if this partition can fence now, and its fence device or its gateway was silent during its
+ * turn. Services that still reach their gateway are left alone. */
+static bool deserves_new_turn(const struct qd_state *s)
+{
+	const struct qd_partition *p = &s->partition;
+	const uint32_t reach = partition_reach(s);
+
+	if (!p->had_turn || s->role == QD_STATE_MASTER)
+		return false;
+	if (!(reach & QD_EXT_CAN_FENCE) || !(reach & p->lacked))
+		return false;
+	return !(p->separated & partition_nodes_with(s, QD_EXT_SERVING) &
+		 partition_nodes_with(s, QD_EXT_GATEWAY_ANSWERS));
+}
+
+/* The network may be back for all nodes, so corosync first gets the time to merge the partitions. */
+static void turn_regain(struct qd_state *s, uint64_t now_ms)
+{
+	struct qd_partition *p = &s->partition;
+
+	if (!deserves_new_turn(s))
+		p->regain_ms = 0;
+	else if (!p->regain_ms)
+		p->regain_ms = now_ms + s->params.token_ms + s->params.consensus_ms;
+	else if (now_ms >= p->regain_ms)
+		p->had_turn = false;
+}
+
+/* ---- The interface ---- */
+
+/* Pacemaker's history can keep an operation whose originator has died, so that counts only for as long as
+ * an operation may take. */
+uint32_t turn_flags(const struct qd_state *s, const struct qd_input *in)
+{
+	const struct qd_fence_progress *progress = &in->probe.progress;
+	const bool may_act = s->quorate_ms && in->now_ms < s->quorate_ms + progress->limit_ms;
+
+	for_each_node (id, peers(s) & ~s->cs.members) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		if (m->heartbeat_seen && m->missed <= TARGET_MISSES_MAX &&
+		    (qd_peer_being_fenced(m) || (may_act && qd_has(progress->pending, id))))
+			return QD_EXT_REQUESTS;
+	}
+	return 0;
 }
 
 /* The pause after the failures of an earlier turn could outlast this one. */
@@ -207,7 +179,10 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	qd_mask unfenced;
 	uint32_t successor;
 
-	network_wait_step(s, in, out);
+	if (s->cs.quorate)
+		s->quorate_ms = in->now_ms;
+	probes_repeat(s, in->now_ms);
+	turn_regain(s, in->now_ms);
 	if (s->role != QD_STATE_MASTER || s->partition.successor || s->network_wait.active) {
 		*turn = (struct qd_turn){ 0 };
 		return;

@@ -188,7 +188,8 @@ SCENARIO(lost_node_that_rejoins_during_a_failing_attempt_is_not_evicted)
 	EXPECT(sim_stage_until(w, 100, node_1_fences), "node 1 does not fence");
 	sim_stage_networks(w, "aa");
 	sim_stage_wait(w, 30000);
-	EXPECT(lost->on && !sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0), "the node was evicted");
+	EXPECT(lost->on && !sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0),
+	       "the node was evicted");
 	EXPECT(sim_stage_settled(w), "the pair has not recovered");
 }
 
@@ -249,4 +250,24 @@ SCENARIO(vote_does_not_wait_while_fencing_is_suspended)
 	isolate_last_node(w);
 	sim_stage_wait(w, TAKEOVER_MS);
 	EXPECT(is_quorate_without(&w->node[0], lost) && !fencings(w), "node 1 fences first");
+}
+
+SCENARIO(survivor_of_an_outage_keeps_quorum_when_the_disk_returns)
+{
+	struct sim_setup setup = sim_stage_default_times(2);
+	struct sim_node *lost;
+
+	setup.outage_mode = true;
+	setup.without_cluster_conf = UINT32_MAX;
+	lost = cluster_start(w, setup);
+	w->node[0].error_per_mille = lost->error_per_mille = 1000;
+	sim_stage_wait(w, 20000);
+	sim_power_off(w, lost, "loses power");
+	sim_stage_wait(w, 90000);
+	EXPECT(is_quorate_without(&w->node[0], lost), "node 1 has not taken over");
+	w->goal.quorate = 1;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "survivor-quorum";
+	w->node[0].error_per_mille = 0;
+	sim_stage_wait(w, 30000);
 }

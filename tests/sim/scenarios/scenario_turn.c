@@ -641,3 +641,71 @@ SCENARIO(partition_of_two_gets_a_turn_whatever_its_probes_have_found)
 	network_fails(w, "aabb");
 	AWAIT(!w->node[0].on, STEP_US);
 }
+
+/* ---- A turn that comes back ---- */
+
+/* Both halves use up their turns while no device answers, and the turn returns to the services in the
+ * second half. Only then does the first half reach the devices. */
+static void devices_return_to_the_first_half(struct sim_world *w, uint32_t nodes)
+{
+	switched_cluster_start(w, nodes, /* freezes */ true);
+	for (uint32_t i = 0; i < nodes; i++) {
+		w->node[i].pacemaker.device_works = false;
+		w->node[i].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	}
+	sim_by_id(w, nodes)->pacemaker.serves = true;
+	sim_stage_networks(w, nodes == 2 ? "ab" : "aabb");
+	sim_stage_wait(w, 120000);
+	EXPECT(w->node[0].d.engine.state.partition.had_turn, "node 1 has had no turn");
+	for (uint32_t i = 0; i < nodes / 2; i++) {
+		w->node[i].group = 0;
+		w->node[i].pacemaker.device_works = true;
+	}
+}
+
+SCENARIO(used_turn_comes_back_when_the_fence_device_answers)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes += 2) {
+		devices_return_to_the_first_half(w, nodes);
+		sim_stage_wait(w, MERGE_MS - 1000);
+		EXPECT(sim_by_id(w, nodes)->on, "corosync had no time to merge the partitions");
+		sim_stage_wait(w, 60000);
+		EXPECT(!sim_by_id(w, nodes)->on, "the unreachable services were not taken over");
+	}
+}
+
+SCENARIO(used_turn_stays_used_while_the_services_reach_their_gateway)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	for (uint32_t i = 0; i < 2; i++) {
+		w->node[i].pacemaker.device_works = false;
+		w->node[i].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
+	}
+	w->node[1].pacemaker.serves = true;
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 120000);
+	EXPECT(w->node[0].d.engine.state.partition.had_turn, "node 1 has had no turn");
+	w->node[0].group = 0;
+	w->node[0].pacemaker.device_works = true;
+	sim_stage_wait(w, 120000);
+	EXPECT(w->node[1].on, "the services were reset");
+}
+
+/* ---- A master that loses its role during a request ---- */
+
+SCENARIO(loser_does_not_fence_a_winner_whose_request_is_pending)
+{
+	for (uint32_t run = 0; run < 4; run++) {
+		/* A daemon that stops is awaited only for fence_delay, which is 5 seconds here. */
+		cluster_start(w, 2, /* freezes */ run % 2, run / 2 ? 5000 : 12000);
+		w->node[0].pacemaker.device_works = w->node[1].pacemaker.device_works = true;
+		network_fails(w, "ab");
+		sim_stage_wait(w, 1000);
+		if (run / 2)
+			sim_daemon_stop(w, &w->node[0]);
+		else
+			sim_stage_drop_score(&w->node[0]);
+		sim_stage_wait(w, 40000);
+		EXPECT(w->node[0].on && !w->node[1].on, "the wrong nodes were fenced");
+	}
+}
