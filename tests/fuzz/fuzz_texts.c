@@ -58,6 +58,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	check_addresses(text);
 	check_label(text);
 	(void)cs_sbd_timeout(text);
+	(void)cs_sbd_disks(text, (char[CS_SBD_DISKS_LEN]){ 0 });
 	free(text);
 	return 0;
 }

@@ -142,5 +142,7 @@ int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *
 out:
 	if (r != MAP_FAILED)
 		(void)munmap(r, sizeof(*r));
+	if (rc == 0 && ret_config->sbd_watchdog_ms == CS_SBD_NO_LIMIT)
+		ret_config->sbd_watchdog_ms = cs_sbd_read(/* read_disks */ true);
 	return rc;
 }

@@ -184,12 +184,31 @@ int cs_kill_local(struct cs *cs);
  */
 bool cs_config(struct cs *cs, struct qd_cs_config *ret_config);
 
-/** Return sbd's watchdog timeout in ms, or 0 if sbd is not running. Reads files, not corosync. */
-uint32_t cs_sbd_read(void);
+/** The watchdog timeout of a running sbd if it is not known, or too long to matter. */
+#define CS_SBD_NO_LIMIT UINT32_MAX
+
+/**
+ * Find sbd's watchdog timeout. This reads files, not corosync. An sbd with disks ignores the timeout
+ * in its environment file, and uses the one that is stored on them.
+ *
+ * @param read_disks  use cs_sbd_disks_read() for such an sbd, which the corosync thread must not do
+ * @return milliseconds; 0 if sbd is not running; or CS_SBD_NO_LIMIT
+ */
+uint32_t cs_sbd_read(bool read_disks);
+
+/**
+ * Read the watchdog timeout from the first of sbd's disks that answers. A child process reads each
+ * disk, and is given a second.
+ *
+ * @param disks  their paths, separated by semicolons; the text is modified
+ * @return milliseconds, or CS_SBD_NO_LIMIT
+ */
+uint32_t cs_sbd_disks_read(char *disks);
 
 /**
  * Read corosync's runtime configuration once, for startup and qdiskd -t. A child process does the
- * reading, and the caller blocks for about `deadline_ms` at most. No later change is lost, because
+ * reading, and the caller blocks for about `deadline_ms` at most, plus the time for
+ * cs_sbd_disks_read(). No later change is lost, because
  * the thread of cs_start() reads the configuration again.
  *
  * @param[out] error  buffer of `size` bytes; receives a message on failure

@@ -1,21 +1,18 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Read corosync's runtime configuration from cmap, and sbd's watchdog timeout. See cs.h. */
+/* Read corosync's runtime configuration from cmap. See cs.h. */
 #include <corosync/cmap.h>
 #include <corosync/corotypes.h>
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "internal.h"
 #include "number.h"
-#include "io/system/file.h"
 #include "io/system/host.h"
 
 #define CS_READS_MAX 5
 #define CS_KEYS_MAX  (QD_NODE_MAX * 32) /* nodelist keys; allows for 8 links per node */
-#define CS_SBD_BYTES 16384
 
 /* The state of one read: its source, its result, and the buffer for an error message. */
 struct cmap_reader {
@@ -256,7 +253,7 @@ static int read_once(struct cmap_reader *r)
 		rc = values_read(r);
 	r->config->has_disk = key_exists(r, "quorum.device.qdisk.label") ||
 			      key_exists(r, "quorum.device.qdisk.device");
-	r->config->sbd_watchdog_ms = sbd_ms ? sbd_ms : cs_sbd_read();
+	r->config->sbd_watchdog_ms = sbd_ms ? sbd_ms : cs_sbd_read(/* read_disks */ false);
 	r->config->proxmox = host_is_proxmox();
 	return rc;
 }
@@ -286,25 +283,4 @@ int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *er
 	}
 	ret_config->known = rc == 0;
 	return rc;
-}
-
-/* ---- sbd ---- */
-
-static uint32_t sbd_file_read(const char *path)
-{
-	char text[CS_SBD_BYTES];
-
-	return file_read(text, sizeof(text), "%s", path) ? cs_sbd_timeout(text) : 0;
-}
-
-uint32_t cs_sbd_read(void)
-{
-	uint32_t ms;
-
-	if (access("/run/sbd.pid", F_OK) < 0)
-		return 0;
-	ms = sbd_file_read("/etc/default/sbd");
-	if (!ms)
-		ms = sbd_file_read("/etc/sysconfig/sbd");
-	return ms ? ms : cs_sbd_timeout("");
 }

@@ -159,19 +159,37 @@ static uint32_t sbd_time_ms(const char *text)
 	return 0;
 }
 
-uint32_t cs_sbd_timeout(const char *text)
+/* Return the text after the last assignment that begins with `key`, or NULL if there is none. */
+static const char *sbd_value(const char *text, const char *key)
 {
-	static const char key[] = "SBD_WATCHDOG_TIMEOUT=";
-	uint32_t ms = CS_SBD_DEFAULT_MS;
+	const char *value = NULL;
 
 	while (*text) {
 		text += strspn(text, " \t");
 		if (strncmp(text, "export ", 7) == 0)
 			text += 7;
-		if (strncmp(text, key, sizeof(key) - 1) == 0)
-			ms = sbd_time_ms(text + sizeof(key) - 1);
+		if (strncmp(text, key, strlen(key)) == 0)
+			value = text + strlen(key);
 		text += strcspn(text, "\n");
 		text += *text == '\n';
 	}
-	return ms;
+	return value;
+}
+
+uint32_t cs_sbd_timeout(const char *text)
+{
+	const char *value = sbd_value(text, "SBD_WATCHDOG_TIMEOUT=");
+
+	return value ? sbd_time_ms(value) : CS_SBD_DEFAULT_MS;
+}
+
+bool cs_sbd_disks(const char *text, char ret_disks[CS_SBD_DISKS_LEN])
+{
+	const char *value = sbd_value(text, "SBD_DEVICE=");
+
+	if (!value)
+		value = "";
+	value += *value == '"' || *value == '\'';
+	(void)snprintf(ret_disks, CS_SBD_DISKS_LEN, "%.*s", (int)strcspn(value, "\"'#\r\n"), value);
+	return strchr(ret_disks, '/') != NULL;
 }

@@ -75,4 +75,10 @@ int cs_node_position(const char *key, uint32_t *ret_position);
  */
 uint32_t cs_sbd_timeout(const char *text);
 
+/** Buffer size for the paths of sbd's disks, of which it has up to three, in bytes. */
+#define CS_SBD_DISKS_LEN 1024u
+
+/** Copy the last SBD_DEVICE in that text, without quotes. Return false if it names no disk. */
+bool cs_sbd_disks(const char *text, char ret_disks[CS_SBD_DISKS_LEN]);
+
 #endif

@@ -79,7 +79,7 @@ static int read_config(struct check_context *g, const char *file)
 	if (rc != 0) {
 		(void)fprintf(stderr, "qdisk-tool: %s; checking only the file\n", cs_error);
 		memset(&g->corosync, 0, sizeof(g->corosync));
-		g->corosync.sbd_watchdog_ms = cs_sbd_read();
+		g->corosync.sbd_watchdog_ms = cs_sbd_read(/* read_disks */ true);
 		g->corosync.proxmox = host_is_proxmox();
 	}
 	rc = config_load(file ? file : CONFIG_COROSYNC, &g->config, error, sizeof(error));

@@ -64,6 +64,23 @@ sbd_trusts_quorum_with_generated_sync_timeout() {
 	await 30 sbd_trusts 2
 }
 
+# The file's timeout is too short for qdiskd, but sbd does not use it.
+watchdog_timeout_is_read_from_the_disk_of_sbd() {
+	node_exec 1 sh -c 'cp /etc/default/sbd /run/sbd.default; echo SBD_WATCHDOG_TIMEOUT=1 > /etc/default/sbd'
+	refute start_would_succeed
+	grep -q "sbd's watchdog timeout (1000 ms)" "$RIG_ST/out"
+	node_exec 1 sh -c 'echo SBD_DEVICE=/dev/qdata >> /etc/default/sbd'
+	start_would_succeed
+
+	# A copy of the header with a timeout of 1 s.
+	node_exec 1 sh -c '{ head -c 19 /dev/qdata; printf "\1"; } > /run/short
+		printf "%s\n" SBD_WATCHDOG_TIMEOUT=60 SBD_DEVICE=/run/short > /etc/default/sbd'
+	refute start_would_succeed
+	grep -q "sbd's watchdog timeout (1000 ms)" "$RIG_ST/out"
+	node_exec 1 cp /run/sbd.default /etc/default/sbd
+}
+start_would_succeed() { node_exec 1 "$RIG_BUILD/qdiskd" -n > "$RIG_ST/out" 2>&1; }
+
 sbd_poison_pill_resets_victim_and_peer_stays_quorate() {
 	local victim winner
 	winner=$(a_master)
@@ -145,6 +162,7 @@ pacemaker_configure stonith-enabled=true < /dev/null
 sbd_disk_create
 scenario sbd_and_qdiskd_run_on_separate_disks
 scenario sbd_trusts_quorum_with_generated_sync_timeout
+scenario watchdog_timeout_is_read_from_the_disk_of_sbd
 scenario sbd_poison_pill_resets_victim_and_peer_stays_quorate
 scenario_long victim_rejoins_both_sbd_and_qdiskd
 scenario_long eviction_by_qdiskd_leaves_sbd_of_the_winner_alone
