@@ -43,8 +43,10 @@ typedef bool (*device_test_fn)(struct fence_session *s, const struct qd_config *
  * too late for the ranking. A ping shows at once whether this node can still reach the device. */
 bool fence_address_answers(struct fence_session *s, const char *address)
 {
-	const struct runner_command ping = { .agent = "ping",
-					     .args = { "-nqc1", "-W0.3", "--", address } };
+	/* ping counts an ICMP redirect like a reply, so it must wait for two of them. */
+	const struct runner_command ping = {
+		.agent = "ping", .args = { "-nqc2", "-i0.02", "-W0.3", "--", address }
+	};
 	struct runner_job job = { .output = NULL };
 
 	if (!address[0])

@@ -22,10 +22,11 @@ check target_with_blank_is_refused 2 "*: '::1 ::2' is not a host name or address
 check_help qdisk-ping
 
 rest_needs_privileges real_network
-ns=qdping$$ peer=qdpeer$$
+ns=qdping$$ peer=qdpeer$$ router=qdrouter$$
 cleanup() {
 	ip netns del $ns 2>/dev/null
 	ip netns del $peer 2>/dev/null
+	ip netns del $router 2>/dev/null
 }
 # Wait up to 2 s until no process is left in the namespace.
 ns_is_empty() {
@@ -131,6 +132,34 @@ took_between resolver_that_hangs_keeps_deadline 900 1700
 ns_is_empty
 verdict resolver_that_hangs_leaves_no_ping $? "still in the namespace: $(ip netns pids $ns | tr "\n" " ")"
 check hung_resolver_with_another_reachable_target_is_up 0 '' $named qdisk-ping -w 4 $name 192.0.2.2
+
+# A gateway and a second router share a new network with the node. The gateway redirects to the router,
+# which has the target's address, and the node ignores redirects. ping sees a redirect as an error only
+# on the unprivileged kind of socket, which systemd enables.
+set_in() { ip netns exec "$1" sh -c "echo $3 >/proc/sys/net/ipv4/$2"; }
+ip netns add $router || exit 1
+ip -n $peer link add lan type bridge forward_delay 0
+ip -n $peer address add 10.77.0.1/24 dev lan
+ip -n $peer link set lan up
+host=1
+for member in $ns $router; do
+	host=$((host + 1))
+	ip -n $peer link add port$host type veth peer name lan netns $member
+	ip -n $peer link set port$host master lan up
+	ip -n $member address add 10.77.0.$host/24 dev lan
+	ip -n $member link set lan up
+done
+ip -n $router address add 10.77.1.1/32 dev lan
+ip -n $peer route add 10.77.1.1 via 10.77.0.3
+ip -n $ns route add 10.77.1.1 via 10.77.0.1
+set_in $peer ip_forward 1
+set_in $ns conf/all/accept_redirects 0
+set_in $ns conf/lan/accept_redirects 0
+set_in $ns ping_group_range '0 65535'
+check target_behind_a_redirect_is_up 0 '' $real qdisk-ping -w 10 -c 3 10.77.1.1
+ip netns exec $ns grep -qw InType5 /proc/net/snmp
+verdict redirect_has_arrived $? "the node has received no redirect"
+
 ip -n $ns link set qa down
 check interface_down_is_down 1 '*; no reply from: 192.0.2.2; *' $real qdisk-ping -w 10 192.0.2.2
 finish

@@ -52,7 +52,7 @@ static void setup(void)
 	tools_fake();
 	file("stonith_admin", 0755, stonith_script);
 	file("qdisk-query-device", 0755, query_script);
-	file("ping", 0755, "#!/bin/sh\ntest -e \"${0%/*}/pings-$4\"\n");
+	file("ping", 0755, "#!/bin/sh\ntest -e \"${0%/*}/pings-$5\"\n");
 	file("fence_scsi", 0755, "#!/bin/sh\n" METADATA(ACTION("status")));
 	file("xml", 0644, "");
 	file("list-n1", 0644, "");

@@ -36,7 +36,7 @@ TEST(condition_alone_does_not_count_as_fence_device, agents_setup)
 
 TEST(reply_to_a_ping_is_reported_before_the_result_of_the_agent, agents_setup)
 {
-	file("ping", 0755, "#!/bin/sh\ntest \"$4\" = near\n");
+	file("ping", 0755, "#!/bin/sh\ntest \"$5\" = near\n");
 	file("off-ip=near", 0644, "");
 	assert_true(answers("ip=near"));
 	has(strstr(notes, ANSWERS " a ping"), "no fence device of the other node answers");
@@ -51,7 +51,7 @@ TEST(device_that_ignores_pings_is_still_asked, agents_setup)
 
 TEST(probe_without_a_login_reports_only_a_device_that_answers_the_ping, agents_setup)
 {
-	file("ping", 0755, "#!/bin/sh\ntest \"$4\" = near\n");
+	file("ping", 0755, "#!/bin/sh\ntest \"$5\" = near\n");
 	plan(&config, 2, "ip=far");
 	is(fence_probe_ping(session_for(2)), FENCE_UNDEFINED);
 	lacks(notes, ANSWERS);
