@@ -119,9 +119,24 @@ obj = $(patsubst %.c,$B/obj/%.o,$(1))
 pkg_libs = $(shell $(PKG_CONFIG) --libs $(1))
 xml_cflags := $(shell $(PKG_CONFIG) --cflags libxml-2.0 2>/dev/null)
 pacemaker_cflags := $(addprefix -isystem ,$(shell $(PKG_CONFIG) --variable=includedir pacemaker-fencing 2>/dev/null))
-libcman_libs = $(call pkg_libs,libvotequorum libquorum libcmap libcfg libcpg libcorosync_common) -lpthread
+libcman_modules := libvotequorum libquorum libcmap libcfg libcpg libcorosync_common
+modules := libqb blkid zlib libxml-2.0 json-c
+libcman_libs = $(call pkg_libs,$(libcman_modules)) -lpthread
 # Because of --as-needed, each program depends only on the libraries that it calls.
-libs = $(libcman_libs) $(call pkg_libs,libqb blkid zlib libxml-2.0 json-c) -laio
+libs = $(libcman_libs) $(call pkg_libs,$(modules)) -laio
+
+# Name everything that the build lacks at once. The demos and tests install it before they get here.
+ifneq ($(filter all install,$(or $(MAKECMDGOALS),all)),)
+  lacking := $(shell exec 2>/dev/null; \
+	for p in $(firstword $(CC)) $(firstword $(PKG_CONFIG)); do command -v $$p >/dev/null || echo $$p; done; \
+	$(CC) $(CPPFLAGS) $(CFLAGS) -E -include libaio.h -x c /dev/null >/dev/null || echo libaio.h; \
+	for m in $(libcman_modules) $(modules) pacemaker-fencing; do $(PKG_CONFIG) --exists $$m || echo $$m.pc; done)
+  ifneq ($(lacking),)
+    $(info The build needs these programs and development files: $(lacking))
+    $(info On Debian and Ubuntu, this command installs them: tests/lib/tools/packages.sh --build)
+    $(error Install them, and run make again)
+  endif
+endif
 
 .PHONY: all
 all: $(programs:%=$B/%) $(scripts:%=$B/%) $B/libcman.so.3
@@ -381,13 +396,15 @@ define installed_files
 endef
 heuristics := ping link san owner
 own_dirs = $(libexecdir) $(heuristicsdir) $(addprefix $(datadir)/qdisk,/metrics /events /ansible /) \
-	$(ocfdir)/qdisk $(sysconfdir)/qdisk/events.d $(sysconfdir)/qdisk
+	$(ocfdir)/qdisk $(sysconfdir)/qdisk/events.d $(sysconfdir)/qdisk $(sysconfdir)/cluster
 
+# cluster.conf contains the passwords of fence devices. An existing directory keeps its mode.
 .PHONY: install uninstall
 install: all
 	$(installed_files)
 ifeq ($(own_prefix),)
 	$(Q)$(INSTALL) -d $(DESTDIR)$(sysconfdir)/qdisk/events.d
+	$(Q)[ -d $(DESTDIR)$(sysconfdir)/cluster ] || $(INSTALL) -d -m 700 $(DESTDIR)$(sysconfdir)/cluster
 else
 	@echo 'Installed in $(prefix). To make systemd, Pacemaker and logrotate find their files,'
 	@echo 'see "Installing without packages" in qdiskd/packages/README.'

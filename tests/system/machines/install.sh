@@ -74,6 +74,20 @@ destdir_is_respected() {
 prefix_may_be_uppercase() {
 	none diff <(alone make -n uninstall prefix="$prefix" 2>&1) <(alone make -n uninstall PREFIX="$prefix" 2>&1)
 }
+# This comes last, because another prefix rebuilds the programs.
+default_prefix_gets_a_private_etc_cluster() {
+	local etc=$dir/default/etc/cluster
+	quiet make_there prefix=/usr DESTDIR="$dir/default" install && [ "$(stat -c %a "$etc")" = 700 ] &&
+		chmod 750 "$etc" && touch "$etc/cluster.conf" &&
+		quiet make_there prefix=/usr DESTDIR="$dir/default" install && [ "$(stat -c %a "$etc")" = 750 ] &&
+		quiet make_there prefix=/usr DESTDIR="$dir/default" uninstall && [ -e "$etc/cluster.conf" ]
+}
+# make_names PATTERN ARGUMENT...: make must stop with this list of what it lacks.
+make_names() {
+	! make_there "${@:2}" > "$dir/log" 2>&1 && grep -q "^The build needs .*: $1" "$dir/log" &&
+		grep -q 'packages.sh --build' "$dir/log"
+}
+missing_libraries_are_named() { PKG_CONFIG_LIBDIR=$dir/none PKG_CONFIG_PATH='' make_names 'libvotequorum.pc .* json-c.pc' install; }
 files_in() { find "$1" ! -type d -printf '%P\n' | sort; }
 
 check install_writes_only_below_the_prefix installs_only_below_the_prefix
@@ -93,4 +107,7 @@ check destdir_is_respected destdir_is_respected
 check prefix_may_be_uppercase prefix_may_be_uppercase
 check uninstall_is_refused_while_the_daemon_runs uninstall_is_refused_while_the_daemon_runs
 check uninstall_removes_only_our_files uninstall_removes_only_our_files
+check default_prefix_gets_a_private_etc_cluster default_prefix_gets_a_private_etc_cluster
+check missing_compiler_is_named make_names 'no-such-cc ' CC=no-such-cc
+check missing_libraries_are_named missing_libraries_are_named
 tap_done
