@@ -98,7 +98,7 @@ check_large := $(patsubst %,tests/integration/device/%.sh,metrics report_layout)
 fuzz_targets := label block history eventlog engine protocol clusterconf wire runtime_config reply status request answer agent metadata \
 	discover probe pacemaker host texts liveness_msg cpg data redact editor cib_change journal marker task guests
 check_fuzz := tests/fuzz/smoke.sh
-check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm)
+check_elsewhere := $(patsubst %,tests/system/machines/%.sh,dist install rpm) tests/system/vm/kvm.sh
 check_vm := tests/system/vm/vm.sh
 # These take precedence over other processes, so only virtual machine tests may run beside them.
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)

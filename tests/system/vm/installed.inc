@@ -9,7 +9,20 @@
 
 GUEST_TREE=/home/user/qdisk
 
-has_kvm() { [ -c /dev/kvm ] && (: <> /dev/kvm) 2> /dev/null; }
+# ---- KVM ----
+
+KVM_PROCESSOR=(-accel kvm -cpu host -smp 2)
+KVM_BOOT_S=30
+
+# kvm_probe KERNEL: decide whether the machine uses KVM. On some virtual hosts, /dev/kvm opens but a
+# guest hangs, so the kernel must first boot as far as looking for its root file system.
+kvm_probe() {
+	rm -f "$guest/kvm.console"
+	timeout --foreground -k 5 $KVM_BOOT_S qemu-system-x86_64 "${KVM_PROCESSOR[@]}" -display none -nodefaults \
+		-no-reboot -m 256 -kernel "$1" -append 'console=ttyS0 panic=-1' -serial "file:$guest/kvm.console" < /dev/null
+	has_kvm || echo "No kernel has booted with KVM, so the processor is emulated."
+}
+has_kvm() { grep -aqs 'Unable to mount root fs' "$guest/kvm.console"; }
 
 # ---- The disk ----
 
@@ -109,7 +122,7 @@ disk_make() {
 guest_create() (
 	trap 'umount -q "$guest"/{builder,root}' EXIT
 	root_keep "installed-$release" installation_make && layer_mount builder && layer_mount root &&
-		repository_make && tree_prepare && access_grant && job_install && disk_make
+		kvm_probe "$guest"/root/boot/vmlinuz-* && repository_make && tree_prepare && access_grant && job_install && disk_make
 )
 
 # ---- The machine ----
@@ -122,7 +135,7 @@ guest_create() (
 # idle, and the clock would leap. The kernel's arguments only save time.
 guest_run() {
 	local processor=(-accel tcg -icount 'shift=0,sleep=off' -rtc clock=vm)
-	! has_kvm || processor=(-accel kvm -cpu host -smp 2)
+	! has_kvm || processor=("${KVM_PROCESSOR[@]}")
 	printf '%s\n' "$1" > "$guest/command"
 	setpriv --pdeathsig TERM timeout --foreground 5h \
 		qemu-system-x86_64 "${processor[@]}" -display none -nodefaults -no-reboot \
