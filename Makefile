@@ -96,6 +96,7 @@ qdisk-query-device_main := qdiskd/io/pacemaker/query_device.c
 qdisk-run-client_main := qdiskd/io/pacemaker/run_client.c
 qdisk-fencer-listener_main := qdiskd/io/pacemaker/listener.c
 qdisk-setup-helper_main := qdiskd/tools/change/helper.c
+qdisk-limit_main := qdiskd/io/system/time_limit_main.c
 qdisk-redact_main := qdiskd/tools/redact/main.c
 mkqdisk_main := mkqdisk/mkqdisk.c
 ccs_config_validate_main := cman-shim/ccs/ccs_config_validate.c
@@ -105,7 +106,7 @@ fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents \
 	qdisk-fence-helper qdisk-query-device qdisk-run-client qdisk-fencer-listener qdisk-setup-helper \
-	qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
+	qdisk-limit qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
 scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib \
 	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
@@ -371,7 +372,7 @@ define installed_files
 	$(call put,755,$(addprefix $B/,qdiskd qdisk-tool fence_qdisk mkqdisk ccs_config_validate),$(sbindir))
 	$(foreach p,$(old_programs),$(call put_made,755,$(call relink,$p),$(sbindir)/$p)$(newline))
 	$(call put,755,$B/check_qdisk,$(pluginsdir))
-	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper query-device run-client fencer-listener setup-helper redact regenerate),$(libexecdir))
+	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper query-device run-client fencer-listener setup-helper limit redact regenerate),$(libexecdir))
 	$(call put_texts,755,$(scripts:%=$B/%) qdiskd/packages/qdisk-package-hook,$(libexecdir))
 	$(call put,644,cman-shim/ccs/cluster.rng,$(schemadir))
 	$(call put,644,$B/libcman.so.3.0,$(libdir))

@@ -154,6 +154,9 @@ bool cman_tool_refuse_errno(const char *what);
  */
 int cman_tool_fail_open(int error);
 
+/** The message for a corosync that holds its socket, but gives no answer in time. */
+#define CMAN_TOOL_HUNG "corosync is running, but does not respond"
+
 /* ---- wait.c: waiting, with a deadline ---- */
 
 /**

@@ -5,6 +5,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "io/system/ipc_owner.h"
+
 static void print_usage(void)
 {
 	(void)puts("usage: cman_tool OPERATION [OPTION]...\n"
@@ -63,6 +65,17 @@ static const struct {
 	[OPERATION_DEBUG] = { cman_admin_init, cman_tool_debuglog },
 };
 
+/* libcman reports a call that has timed out in the same way as the exit of corosync. */
+static bool corosync_has_hung(cman_handle_t handle)
+{
+	int owner;
+
+	if (cman_is_quorate(handle) >= 0 || errno != EHOSTDOWN)
+		return false;
+	owner = ipc_owner_check(IPC_COROSYNC, "cmap", NULL);
+	return owner == 0 || owner == -EAGAIN;
+}
+
 static int run(const struct cman_tool_options *o)
 {
 	cman_handle_t handle;
@@ -78,6 +91,8 @@ static int run(const struct cman_tool_options *o)
 	if (!handle)
 		return cman_tool_fail_open(errno);
 	code = operations[o->operation].run(handle, o);
+	if (code == EXIT_FAILURE && corosync_has_hung(handle))
+		cman_tool_note(CMAN_TOOL_HUNG);
 	(void)cman_finish(handle); /* errors do not matter: the process is about to exit */
 	return code;
 }

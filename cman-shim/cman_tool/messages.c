@@ -60,6 +60,8 @@ int cman_tool_fail_open(int error)
 
 	if (error == EACCES)
 		return cman_tool_fail("Cannot open connection to cman, permission denied.");
+	if (error == ETIMEDOUT || error == EAGAIN)
+		return cman_tool_fail("Cannot open connection to cman: " CMAN_TOOL_HUNG);
 	cman_tool_note("Cannot open connection to cman, is it running ?");
 	if (ipc_owner_check(IPC_COROSYNC, "cmap", warning) != 0 && warning[0])
 		cman_tool_note("%s", warning);

@@ -6,27 +6,23 @@
  */
 #include "conf.h"
 
-#include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "io/config/hosts.h"
 #include "io/system/file.h"
+#include "io/system/time_limit.h"
 
 #define CANDIDATE COROSYNC_CONF ".candidate"
 
-/* The time limit ends a hung name lookup long before systemd would give up on corosync's start. */
+/* The time limit ends a hung name lookup. */
 static bool candidate_passes(void)
 {
 	const char *const file = CANDIDATE;
-	const char *const argv[] = { "timeout", "-vsKILL", "30", "corosync", "-tc", file, NULL };
-	int status;
-	pid_t pid;
+	const char *const argv[] = { "corosync", "-tc", file, NULL };
 
-	return posix_spawnp(&pid, argv[0], NULL, NULL, (char *const *)argv, environ) == 0 &&
-	       waitpid(pid, &status, 0) == pid && status == 0;
+	return time_limit_run(time_limit_ms(argv), argv) == 0;
 }
 
 /* Only corosync can find some mistakes, such as a misspelled node name or a damaged key. */

@@ -38,7 +38,7 @@ static int corosync_config_load(struct daemon *d)
 {
 	char error[CS_ERROR_LEN] = "";
 	int rc = cs_config_read(COROSYNC_DEADLINE_MS, &d->cs_config, error, sizeof(error));
-	const bool unreachable = rc == -ENOTCONN || rc == -ETIMEDOUT;
+	const bool unreachable = rc == -ENOTCONN || rc == -ETIMEDOUT || rc == -EAGAIN;
 
 	if (rc == 0)
 		return EXIT_OK;

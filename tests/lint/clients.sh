@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # clients.sh: check that nothing in the product connects to corosync or Pacemaker without checking who
-# holds the socket; see qdiskd/io/system/ipc_owner.h. Prints TAP.
+# holds the socket; see qdiskd/io/system/ipc_owner.h. Check also that the tools' scripts apply time
+# limits. Prints TAP.
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -32,10 +33,12 @@ unchecked_connections() {
 		grep -E '_initialize\>|qb_ipcc_connect|cmds->(connect|signon)|_connect_retry|\<pcmk_[a-z_]+\(|crm_ipc_'
 }
 
-# Print each line in C that names a tool, except as the first argument of qdisk-run-client in tools.c.
+# Print each line in C that names a tool, except as the first argument of qdisk-run-client in tools.c,
+# or in a row of the table of time limits.
 unchecked_tools_in_c() {
 	grep -rn --include='*.[ch]' --exclude=run_client.c '"\|PACEMAKER_FENCE_TOOL' "${product[@]}" |
 		sed -E '/^qdiskd.io.pacemaker.tools[.][ch]:/s/([.]args = \{|define PACEMAKER_FENCE_TOOL) "[a-z_]+"//; s/"crm_config"//' |
+		sed -E '/^qdiskd.io.system.time_limit[.]c:/s/\{ "[a-z_-]+", NULL, [0-9]+, //' |
 		grep -E "\"(/[a-z/]*)?($tools)\"|[.]agent = PACEMAKER_FENCE_TOOL"
 }
 
@@ -48,7 +51,7 @@ unchecked_tools_in_scripts() {
 		line ~ /^[ \t]*(for program in|[a-z-]+\) say "|"|advice=")/ && line !~ /[$][(]/ { next }
 		{
 			gsub(/(say|die) "[^"$]*"/, "", line)
-			gsub("(qdisk-run-client|cib_edit \"[$][a-z0-9]+\") (" tools ")", "", line)
+			gsub("(qdisk-run-client|qdisk-limit --show|cib_edit \"[$][a-z0-9]+\") (" tools ")", "", line)
 			gsub(/crm_(diff|config|event|push|simulate --xml-file)|[Uu]se crm_report|: attrd_updater failed/, "", line)
 		}
 		line ~ "(^|[^a-z_])(" tools ")([^a-z_]|$)" { print FILENAME ":" FNR ":" $0 }'
@@ -62,6 +65,16 @@ findings() {
 
 has_none() { ! findings | sed 's/^/# /' | grep .; }
 check every_client_checks_the_owner_of_its_socket has_none
+
+# unlimited_programs FILE...: print each line that runs a program which may wait for ever, or that has a
+# time limit of its own instead of that in qdiskd/io/system/time_limit.c.
+unlimited_programs() {
+	local start='(^\s*|[$<][(]|[|&!] |\<(if|elif|until|while) |^\s*[a-z-]+[)] |[{] )'
+	grep -HnE "$start(crm|crm_diff|pcs|ssh|systemctl|journalctl|mkqdisk|corosync -t|unshare|stat|sync|timeout) " "$@" |
+		grep -vE '^[^ ]*\s*(#|"|timeout [|])'
+}
+check scripts_run_programs_with_their_time_limits test -z "$(unlimited_programs qdiskd/tools/*/qdisk-* qdiskd/io/pacemaker/qdisk-cib | tee /dev/stderr)"
+check program_without_a_time_limit_is_found test -n "$(echo 'if ! pcs cluster sync; then' | unlimited_programs -)"
 
 # is_found FILE LINE: plant the line in a copy of the file, and succeed if it is reported.
 is_found() (

@@ -113,7 +113,8 @@ wrong_libraries() {
 # name one, inside a sentence. The resource agent in heuristics/ is run by Pacemaker itself.
 pacemaker_calls() {
 	local tools='(stonith_admin|cibadmin|crm_(attribute|diff|mon|node|resource|verify))'
-	grep -rnE --include='*.[ch]' --exclude-dir=pacemaker "\"$tools\"" qdiskd mkqdisk cman-shim
+	grep -rnE --include='*.[ch]' --exclude-dir=pacemaker "\"$tools\"" qdiskd mkqdisk cman-shim |
+		grep -vE '^qdiskd/io/system/time_limit.c:[0-9]+:\s\{ "[a-z_]+", NULL, [0-9]+, [a-z]+ \},$'
 	grep -rnE --include='qdisk-*' --exclude-dir=pacemaker "^[^#\"']*\\b$tools " qdiskd
 }
 

@@ -38,6 +38,8 @@ static int cmap_failed(struct cs_cmap *cmap, int rc, const char *warning, char *
 	if (cs_gone(rc))
 		(void)snprintf(error, size, "corosync is not running on this node (cmap: %s)",
 			       reason);
+	else if (rc == CS_ERR_TRY_AGAIN)
+		(void)snprintf(error, size, "corosync is running, but accepts no connection");
 	else
 		(void)snprintf(error, size, "cannot connect to corosync (cmap: %s)", reason);
 	if (rc == CS_ERR_TRY_AGAIN)

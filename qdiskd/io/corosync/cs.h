@@ -215,7 +215,7 @@ uint32_t cs_sbd_disks_read(char *disks);
  * @return 0, or one of these errors:
  *         -ENOTCONN   corosync is not running
  *         -ETIMEDOUT  corosync did not answer before the deadline
- *         -EAGAIN     corosync is still starting
+ *         -EAGAIN     corosync is still starting, or its backlog is full
  *         -EACCES     access was denied
  *         -ENODATA    a required key is missing
  *         -E2BIG      the nodelist has more than QD_NODE_MAX nodes

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * qdisk-run-client: run a tool of corosync or Pacemaker, but only if trusted users hold all sockets
- * to which it may connect; see io/system/ipc_owner.h.
+ * to which it may connect; see io/system/ipc_owner.h. The tool gets its limit from time_limit.h.
  *
  *	qdisk-run-client TOOL [ARGUMENT...]
  *
- * The exit status is that of the tool. If the tool is not run, it is one of these from tools.h, for
- * either server:
+ * The exit status is that of time_limit_run(). If the tool is not run, it is one of these from
+ * tools.h, for either server:
  *
  *	PACEMAKER_NOT_INSTALLED  the tool is not in PATH; nothing is printed
  *	PACEMAKER_NOT_RUNNING    the server counts as stopped; only an untrusted owner is reported
@@ -21,9 +21,10 @@
 
 #include "io/system/clock.h"
 #include "io/system/ipc_owner.h"
+#include "io/system/time_limit.h"
 #include "tools.h"
 
-enum { USAGE = 2, CANNOT_RUN = 126 };
+enum { USAGE = 2 };
 
 #define SOCKETS_MAX   6u
 #define BUSY_LIMIT_MS 2000u
@@ -78,6 +79,8 @@ static int owner_await(enum ipc_server server, const char *name, char ret_warnin
 
 static int client_run(const struct client *c, char **argv)
 {
+	const char *const *command = (const char *const *)argv;
+	const uint32_t limit_ms = time_limit_ms(command);
 	char warning[IPC_WARNING_LEN];
 
 	if (!is_installed(c->tool))
@@ -95,9 +98,11 @@ static int client_run(const struct client *c, char **argv)
 			return PACEMAKER_BUSY;
 		}
 	}
+	if (limit_ms)
+		return time_limit_run(limit_ms, command);
 	(void)execvp(c->tool, argv);
 	perror(c->tool);
-	return CANNOT_RUN;
+	return TIME_LIMIT_CANNOT_RUN;
 }
 
 int main(int argc, char **argv)

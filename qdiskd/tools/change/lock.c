@@ -8,6 +8,7 @@
 #include "io/corosync/ipc_auth.h"
 #include "helper.h"
 #include "io/system/clock.h"
+#include "io/system/time_limit.h"
 
 #define GROUP	  "qdisk-lock"
 #define RETRY_MS  100
@@ -97,12 +98,23 @@ static void members_await(struct lock *lock)
 	}
 }
 
+/* The calls of corosync's library have no timeout. */
+static void on_alarm(int signal_number)
+{
+	static const char text[] = "corosync does not respond\n";
+
+	(void)signal_number;
+	(void)!write(STDERR_FILENO, text, sizeof(text) - 1); /* the exit status says it too */
+	_exit(1);
+}
+
 /*
  * A process has the lock if it joins the group while that is empty. All nodes see the joins in the
  * same order, and corosync removes a process from the group when it or its node dies.
  */
 int helper_lock(char **args)
 {
+	static const char *const command[] = { "qdisk-setup-helper", "lock", NULL };
 	static struct lock lock;
 	struct pollfd closed = { .fd = STDOUT_FILENO };
 
@@ -112,8 +124,11 @@ int helper_lock(char **args)
 	(void)signal(SIGINT, SIG_IGN);
 	(void)signal(SIGTERM, SIG_IGN);
 	(void)signal(SIGHUP, SIG_IGN);
+	(void)signal(SIGALRM, on_alarm);
+	(void)alarm(time_limit_ms(command) / 1000);
 	group_join(&lock);
 	members_await(&lock);
+	(void)alarm(0);
 	if (lock.other_id) {
 		printf("%u\n", lock.other_id);
 		return 1;

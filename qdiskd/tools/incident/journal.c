@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "io/system/command_output.h"
+#include "io/system/libexec.h"
+#include "io/system/time_limit.h"
 
 #define ENTRIES_MAX 5000u
 #define FIELD	    "QDISK_RECORD="
@@ -28,16 +30,17 @@ int journal_read(struct timeline *ret)
 	/* Any user can write to the journal under the daemon's name, but cannot forge _UID. A system
 	 * without a journal is no error. */
 	static const char script[] =
-		"command -v journalctl > /dev/null && exec timeout -k1 9 journalctl -q --no-pager "
+		"command -v journalctl > /dev/null && exec \"$0\" journalctl -q --no-pager "
 		"-oexport --output-fields=QDISK_RECORD \"$1\" SYSLOG_IDENTIFIER=qdiskd _UID=0";
-	char lines[32];
-	const char *const argv[] = { "/bin/sh", "-c", script, "sh", lines, NULL };
+	char lines[32], limit[QD_PATH_LEN];
+	const char *const argv[] = { "/bin/sh", "-c", script, limit, lines, NULL };
 
 	*ret = (struct timeline){ .from_journal = true };
 	ret->event = calloc(ENTRIES_MAX, sizeof(*ret->event));
 	if (!ret->event)
 		return -ENOMEM;
 	(void)snprintf(lines, sizeof(lines), "--lines=%u", ENTRIES_MAX);
-	(void)command_output_read(argv[0], argv, on_line, ret);
+	if (libexec_path(TIME_LIMIT_PROGRAM, limit))
+		(void)command_output_read(argv[0], argv, on_line, ret);
 	return 0;
 }

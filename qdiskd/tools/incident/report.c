@@ -16,6 +16,7 @@
 #include "tools/client/text.h"
 #include "io/system/command_output.h"
 #include "io/system/libexec.h"
+#include "io/system/time_limit.h"
 
 #define JOURNAL_MAX  600u /* lines */
 #define CYCLES_BYTES 65536u
@@ -244,14 +245,13 @@ void report_hide_arguments(struct timeline *timeline)
 static struct command_pipe journal_open(uint64_t since_s)
 {
 	const struct passwd *pacemaker = getpwnam("hacluster");
-	char since[32], lines[32], pacemaker_uid[32], redact[QD_PATH_LEN];
+	char since[32], lines[32], pacemaker_uid[32], redact[QD_PATH_LEN], limit[QD_PATH_LEN];
 	/* Any user can write to the journal under these names, but cannot forge _UID. */
 	const char *const argv[] = { "sh",
 				     "-c",
 				     "\"$@\" | \"$0\" journal /dev/null",
 				     redact,
-				     "timeout",
-				     "20",
+				     limit,
 				     "journalctl",
 				     "-q",
 				     "--no-pager",
@@ -268,7 +268,7 @@ static struct command_pipe journal_open(uint64_t since_s)
 				     NULL };
 	struct command_pipe journal = { .stream = NULL };
 
-	if (!libexec_path("qdisk-redact", redact))
+	if (!libexec_path("qdisk-redact", redact) || !libexec_path(TIME_LIMIT_PROGRAM, limit))
 		return journal;
 	(void)snprintf(since, sizeof(since), "--since=@%llu", (unsigned long long)since_s);
 	(void)snprintf(lines, sizeof(lines), "--lines=%u", JOURNAL_MAX);

@@ -20,6 +20,7 @@
 #include "io/system/file.h"
 #include "io/system/command_output.h"
 #include "io/system/libexec.h"
+#include "io/system/time_limit.h"
 
 /* Read a sysfs attribute of a block device into the array `text`. */
 #define read_sys(text, rdev, name) \
@@ -448,8 +449,8 @@ static void unit_order_check(FILE *in, struct check_report *report)
 
 void tool_check_units(struct check_report *report)
 {
-	const char *const argv[] = { "timeout",
-				     "5",
+	char limit[QD_PATH_LEN];
+	const char *const argv[] = { limit,
 				     "systemctl",
 				     "show",
 				     "--property=Id,LoadState,ActiveState,After",
@@ -466,7 +467,7 @@ void tool_check_units(struct check_report *report)
 				     NULL };
 	struct command_pipe systemctl;
 
-	if (access("/run/systemd/system", F_OK) != 0)
+	if (access("/run/systemd/system", F_OK) != 0 || !libexec_path(TIME_LIMIT_PROGRAM, limit))
 		return;
 	if (command_pipe_open(argv[0], argv, COMMAND_READ, &systemctl) == 0) {
 		unit_order_check(systemctl.stream, report);

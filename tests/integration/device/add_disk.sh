@@ -158,6 +158,14 @@ busy_corosync_hides_no_node() {
 	[ "$(in_procedure node_names)" = 'n1 n2' ]
 }
 
+# corosync_is_silent STATUS: corosync-cmapctl fails in this way when it is asked for the quorum device.
+# The command must not conclude that there is none.
+corosync_is_silent() {
+	cluster_runs pcs
+	sed -i "1a [ \"\$2\" != quorum.device.model ] || exit $1" "$tmp/bin/corosync-cmapctl"
+	refuses 'corosync is running on this node, but does not respond; nothing was changed' add --yes && nothing_run
+}
+
 # in_procedure SCRIPT: run these commands with the functions of qdisk-procedure, for the nodes 1 and 2.
 in_procedure() {
 	# shellcheck disable=SC2016	# expanded inside
@@ -182,7 +190,7 @@ reason_comes_only_from_root() {
 	[ "$(printf 'reason\n0\n' | node 1 unshare -m sh -c 'mount -t tmpfs none /run; exec qdisk-change-node')" = real ]
 }
 
-plan 18
+plan 20
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -202,6 +210,8 @@ check delay_from_the_cib_is_one_line cib_value_rejected pdu '5&#10;x' 'a fence d
 check add_names_a_device_with_method_cycle method_cycle_is_named
 check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
 check busy_corosync_hides_no_node busy_corosync_hides_no_node
+check hung_corosync_ends_the_command corosync_is_silent 124
+check corosync_that_stays_busy_ends_the_command corosync_is_silent 75
 check leaving_node_is_one_that_was_validated leaving_node_is_a_known_one
 check reply_of_a_node_must_have_checksums checksums_are_validated
 check reason_for_a_failure_is_taken_only_from_roots_journal reason_comes_only_from_root

@@ -95,6 +95,45 @@ ctrl_c_shows_no_traceback_of_pcs() {
 	files_are_unchanged
 }
 
+push_count_is() { [ "$(grep -c '^crm corosync push' "$RIG_ST/manager.log")" = "$1" ]; }
+ctrl_c() { node_exec 1 sh -c 'sed s/^/-/ /run/tool.pid | xargs kill -INT --'; }
+ctrl_c_ends_a_rollback_that_hangs() {
+	manager_is crm
+	rm "$RIG_ST/manager.log"
+	echo 'corosync push hangs' > "$RIG_ST/manager.fails"
+	launcher='setsid -w env --default-signal=INT' tool_start add-disk /dev/qlun --yes
+	await 90 push_count_is 1 2> /dev/null
+	ctrl_c
+	await 30 push_count_is 2
+	ctrl_c
+	await 30 pid_gone "$tool_pid"
+	tool_ends 1
+	output_has 'could NOT be confirmed'
+	output_has "copy this node's /var/lib/qdisk/corosync.conf.before to /etc/corosync/corosync.conf on n2 n1"
+	rm "$RIG_ST/manager.fails"
+}
+
+add_restores_the_files_when_corosync_hangs() {
+	local output
+	echo 'corosync push freezes' > "$RIG_ST/manager.fails"
+	fails add-disk /dev/qlun --yes --timeout 5
+	output_has 'corosync-cfgtool did not finish within'
+	output_has 'on this node: restart corosync'
+	output_has 'on one node: corosync-cfgtool -R'
+	refute grep "copy this node's" "$RIG_ST/output"
+	files_are_unchanged
+	output=$(node_exec 1 "$RIG_BUILD/cman_tool" status 2>&1) || :
+	[[ $output == *'corosync is running, but does not respond' ]]
+	backlog_fill
+	output=$(node_exec 1 "$RIG_BUILD/qdiskd" -n 2>&1) || output+=" $?"
+	[[ $output == *'corosync is running, but accepts no connection 69' ]]
+}
+# Clients that have given up stay in the backlog of a corosync that hangs.
+backlog_fill() {
+	node_exec 1 perl -MSocket -e 'do { socket S, AF_UNIX, SOCK_STREAM | Socket::SOCK_NONBLOCK, 0 }
+		while connect S, pack("S a108", AF_UNIX, "\0cmap")'
+}
+
 add_with_crmsh_removes_expected_votes_and_corosync_restarts() {
 	manager_is crm
 	pair_starts
@@ -607,6 +646,8 @@ scenario add_prints_the_steps_for_an_unmanaged_cluster
 scenario add_rolls_back_when_a_command_fails
 scenario add_rolls_back_when_interrupted
 scenario ctrl_c_shows_no_traceback_of_pcs
+scenario ctrl_c_ends_a_rollback_that_hangs
+scenario add_restores_the_files_when_corosync_hangs
 scenario add_with_crmsh_removes_expected_votes_and_corosync_restarts
 scenario status_reports_device_that_corosync_has_disabled
 scenario status_reports_two_node_beside_the_device
