@@ -130,7 +130,8 @@ struct grouping {
 	qd_mask may_be_fenced; /* those that left a membership, or were condemned in another way */
 	uint64_t first_loss_ms;
 	bool began_with_stop;
-	bool had_removal; /* a node was fenced, or has started again */
+	bool had_removal;     /* a node was fenced, or has started again */
+	qd_mask saw_recovery; /* nodes that have since recorded the return of all that they had lost */
 	uint64_t recovered_ms
 		[QD_NODE_MAX]; /* from when a lost node counts as back; 0 if it is not */
 };
@@ -175,6 +176,16 @@ static bool is_further_loss(const struct grouping *g, const struct timeline_even
 			return true;
 	}
 	return false;
+}
+
+/* Return true if the event reports the end of a node that had seen the recovery. Its own records show
+ * the order, so this needs no margin for the clocks, or for a last record that is a little too old. */
+static bool ends_after_recovery(const struct grouping *g, const struct timeline_event *e)
+{
+	const qd_mask healthy = g->health.running & g->health.quorate & ~g->health.faulty;
+
+	return event_is(e, SILENCE | (g->began_with_stop ? 0 : EVENT_STOPPING)) &&
+	       qd_has(g->saw_recovery & healthy, e->data.node);
 }
 
 /* Return true if the event reports a fault that began after the cluster had settled. */
@@ -228,7 +239,7 @@ static bool continues_incident(const struct grouping *g, const struct timeline_e
 		return false;
 	if (awaits_its_cause(g, e))
 		return true;
-	if (is_new_fault(g, e) || is_further_loss(g, e))
+	if (is_new_fault(g, e) || is_further_loss(g, e) || ends_after_recovery(g, e))
 		return false;
 	if (timeline_event_start_ms(e) < g->list[g->count - 1].to_ms + gap_ms(g))
 		return true;
@@ -278,7 +289,7 @@ static void incident_begin(struct grouping *g, const struct timeline *s, uint32_
 		memmove(g->list, g->list + 1, --g->count * sizeof(*g->list));
 	g->list[g->count++] =
 		(struct incident){ .timeline = s, .first = at, .from_ms = UINT64_MAX };
-	g->lost = g->may_be_fenced = 0;
+	g->lost = g->may_be_fenced = g->saw_recovery = 0;
 	g->had_removal = false;
 	memset(g->health.missed_by, 0, sizeof(g->health.missed_by));
 }
@@ -314,6 +325,10 @@ static void track_nodes(struct grouping *g, const struct timeline *s, uint32_t a
 		g->settled_ms = 0;
 	else if (!g->settled_ms || event_is(e, FAULTS))
 		g->settled_ms = e->at_ms;
+	if (g->health.missed_by[e->data.writer - 1])
+		g->saw_recovery &= ~qd_bit(e->data.writer);
+	else if (g->had_removal && (event_returns(e) & g->lost))
+		g->saw_recovery |= qd_bit(e->data.writer);
 	g->reported |= event_losses(e);
 	if (event_is(e, EVENT_STARTED)) {
 		g->reported &= ~qd_bit(e->data.node);

@@ -422,6 +422,34 @@ TEST(power_cut_is_not_blamed_on_a_disk_path_that_has_recovered, pair)
 	has(text, "n2 stopped at about 22:15:26");
 }
 
+/* n2 loses its link, is fenced and returns. n1 records that at second 140, and n2 at `n2_s`. */
+static void fenced_node_returns(double n2_s)
+{
+	pair();
+	put(97, 2, "link-lost", 2);
+	membership(100, 1, 1, true);
+	membership(100.1, 2, 2, false);
+	heartbeats_until(104, 2);
+	put(105, 1, "node-fenced", 2);
+	start(135, 2, QD_STARTED_BOOT);
+	membership(140, 1, 3, true);
+	membership(n2_s, 2, 3, true);
+}
+
+static void other_node_dies(double at_s)
+{
+	dies(at_s, 1, 2);
+	membership(at_s + 6, 2, 2, true);
+	put(at_s + 9, 2, "node-fenced", 1);
+	assert_causes(2, "partition, unknown");
+	assert_string_equal(title, "n1 was fenced");
+}
+
+CASE(crash_just_after_a_recovery_is_not_blamed_on_the_previous_fault, NULL,
+     fenced_node_returns(140), other_node_dies(141))
+CASE(last_record_may_precede_the_end_of_the_recovery, NULL, fenced_node_returns(141),
+     other_node_dies(140.5))
+
 /* ---- Causes ---- */
 
 CASE(crash_is_not_blamed_on_the_network, pair, dies(100, 1, 2), membership(104, 2, 2, true),

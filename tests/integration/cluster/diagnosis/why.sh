@@ -49,11 +49,7 @@ explanation_is() {
 	tr -s '\n ' ' ' < "$RIG_ST/output" | grep -E "$2" > /dev/null
 }
 
-# "why" begins a new incident after two seconds of full health. The last record of a node that loses
-# power can be two seconds older than that loss.
-recovery_lasts() { cluster_restore && nap 6; }
-
-# Each fault follows the recovery from the previous one by a few seconds.
+# Each fault follows the recovery from the previous one at once.
 successive_faults_are_explained_separately() {
 	begin
 	truth_inject partition 2 cable_down 2
@@ -66,14 +62,14 @@ successive_faults_are_explained_separately() {
 	await 180 recorded 1 node-fenced
 	explanation_is 1 '^n2 was fenced .* Cause: n2 lost the network link' n2
 	cable_up 2
-	recovery_lasts
+	cluster_restore
 	truth_inject unknown 1 node_power_cut 1
 	await 180 recorded 2 'node-fenced n1'
 	nap 3
 	truth_compare 2
 	why_has '[.incidents[] | select(.title | test("fenced")) | .title + ": " + .causes[-1].cause] ==
 		["n2 was fenced: partition", "n1 was fenced: unknown"]'
-	recovery_lasts
+	cluster_restore
 	truth_inject cluster-stop 1 qdiskd_stop 1 2
 	corosync_stop 1 2
 	truth_compare 1
