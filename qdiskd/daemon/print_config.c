@@ -2,10 +2,13 @@
 /* Implement qdiskd -t: print the result of validation and the matching corosync.conf. */
 #include "print_config.h"
 
+#include <errno.h>
 #include <stdio.h>
+#include <unistd.h>
 
 #include "core/check/config_check.h"
 #include "io/config/hosts.h"
+#include "io/pacemaker/cib.h"
 #include "daemon.h"
 #include "exit_status.h"
 #include "core/params/corosync_conf.h"
@@ -41,6 +44,12 @@ static int corosync_conf_show(const struct daemon *d)
 
 /* ---- The report ---- */
 
+/* Only root and Pacemaker's users can look into the directory of the CIB. */
+static bool pacemaker_may_be_configured(void)
+{
+	return access(CIB_FILE, F_OK) == 0 || errno != ENOENT;
+}
+
 /*
  * Print the common configuration mistakes that can be detected without the quorum disk. Violations
  * of the timing constraints have already been printed by startup_load_config().
@@ -52,6 +61,7 @@ static void print_mistakes(const struct daemon *d)
 					     .corosync = &d->cs_config,
 					     .params = &d->params,
 					     .findings = &d->findings,
+					     .pacemaker = pacemaker_may_be_configured(),
 					     .may_use_health = true,
 					     .loopback_name = loopback.name,
 					     .loopback_address = loopback.address };

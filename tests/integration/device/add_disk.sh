@@ -166,6 +166,16 @@ corosync_is_silent() {
 	refuses 'corosync is running on this node, but does not respond; nothing was changed' add --yes && nothing_run
 }
 
+# tmpdir_is_full PAGES: TMPDIR has only this much room. The copy of the CIB needs more than 8 pages.
+tmpdir_is_full() {
+	cluster_runs pcs
+	printf '#!/bin/sh\nprintf "<cib>%%1000000s</cib>" ""\n' > "$tmp/bin/cibadmin"
+	# shellcheck disable=SC2016	# expanded inside
+	refuses 'the temporary directory /mnt is full' node 1 sh -c 'mount -t tmpfs -o nr_blocks=$(($0 + 1)) none /mnt
+		echo > /mnt/used; TMPDIR=/mnt exec "$@"' "$1" qdisk-tool add-disk "$dev" --yes < /dev/null &&
+		! grep -E 'cannot be read|does not respond' "$tmp/out" && nothing_run
+}
+
 # in_procedure SCRIPT: run these commands with the functions of qdisk-procedure, for the nodes 1 and 2.
 in_procedure() {
 	# shellcheck disable=SC2016	# expanded inside
@@ -190,7 +200,7 @@ reason_comes_only_from_root() {
 	[ "$(printf 'reason\n0\n' | node 1 unshare -m sh -c 'mount -t tmpfs none /run; exec qdisk-change-node')" = real ]
 }
 
-plan 20
+plan 22
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -212,6 +222,8 @@ check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
 check busy_corosync_hides_no_node busy_corosync_hides_no_node
 check hung_corosync_ends_the_command corosync_is_silent 124
 check corosync_that_stays_busy_ends_the_command corosync_is_silent 75
+check full_tmpdir_is_not_blamed_on_corosync_conf tmpdir_is_full 0
+check full_tmpdir_is_not_blamed_on_pacemaker tmpdir_is_full 8
 check leaving_node_is_one_that_was_validated leaving_node_is_a_known_one
 check reply_of_a_node_must_have_checksums checksums_are_validated
 check reason_for_a_failure_is_taken_only_from_roots_journal reason_comes_only_from_root

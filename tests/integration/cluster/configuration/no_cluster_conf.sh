@@ -35,6 +35,7 @@ wrong_value_is_refused_with_78_and_its_key() {
 	refused 78 'corosync.conf: quorum.device.qdisk.tko: "2" is invalid; expected: a whole number from 3 to 1000'
 }
 
+# shellcheck disable=SC2016	# expanded inside
 good_values_are_checked_and_shown() {
 	corosync_conf_only "label: rig;$timings" 'exec_a: true'
 	reload
@@ -42,6 +43,9 @@ good_values_are_checked_and_shown() {
 	grep -qx '# corosync.conf: valid' "$RIG_ST/shown"
 	grep -q '^# interval 100 ms, tko 8,' "$RIG_ST/shown"
 	grep -q '^# votes 1, heuristics 1,' "$RIG_ST/shown"
+	grep -q 'no Pacemaker configuration was found' "$RIG_ST/shown"
+	node_exec 1 sh -c 'f=/var/lib/pacemaker/cib/cib.xml; install -D /dev/null $f; "$0" -t; rm $f' "$RIG_BUILD/qdiskd" > "$RIG_ST/shown" 2>&1
+	refute grep Pacemaker "$RIG_ST/shown"
 }
 
 # If cluster.conf exists, it takes precedence. qdiskd reports that it ignores the qdisk section.
