@@ -16,12 +16,14 @@
  * repeated after 20 seconds if it has reported an error, and after 5 seconds if it has failed.
  *
  * A daemon that was started without the disk checks every 5 seconds instead, and each result counts at
- * once. restart_pending.c restarts that daemon after a check has passed.
+ * once. restart_pending.c restarts that daemon after a check has passed. `qdisk-tool check` runs
+ * between those checks.
  */
 #include "monitor_startup.h"
 
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <syslog.h>
 #include <unistd.h>
@@ -107,6 +109,15 @@ static void tool_result_set(struct daemon *d, bool completed, const char *error,
 	(void)snprintf(d->snapshot.check_error, QD_FINDING_LEN, "%.*s", QD_FINDING_LEN - 1, error);
 }
 
+/* Return the nodes in the first line of the output of `qdisk-tool check`, if it names any. */
+static qd_mask outliving_nodes(const char *output)
+{
+	const size_t skip = strlen(CHECK_OUTLIVE_PREFIX);
+
+	return strncmp(output, CHECK_OUTLIVE_PREFIX, skip) == 0 ? strtoull(output + skip, NULL, 16)
+								: 0;
+}
+
 static void on_tool_check_done(void *arg, const struct runner_result *r)
 {
 	struct daemon *d = arg;
@@ -118,6 +129,8 @@ static void on_tool_check_done(void *arg, const struct runner_result *r)
 		tool_result_set(d, /* completed */ true, found.text, r->now_ms);
 	else
 		tool_result_set(d, r->end == RUNNER_EXITED && r->code == EXIT_OK, "", r->now_ms);
+	if (!d->snapshot.check_missing)
+		d->snapshot.may_outlive_fencing = outliving_nodes(r->output);
 }
 
 /* Run the qdisk-tool that is installed beside this program. It finds the configuration as qdiskd
@@ -269,6 +282,7 @@ static void on_disk_search_done(void *arg, const struct runner_result *r)
 	n->running = false;
 	n->due_ms = r->now_ms + WITHOUT_DISK_MS;
 	n->disk_is_back = dry_run_passed(r);
+	d->snapshot.starts_anyway = r->end != RUNNER_EXITED || r->code != EXIT_CONFIG;
 	problem_set(d, n->disk_is_back ? ""
 		       : line[0]       ? line
 				       : "'qdiskd -n' failed without a message");
@@ -281,10 +295,18 @@ static void disk_search_tick(struct daemon *d, uint64_t now_ms)
 
 	if (n->due_ms == 0) {
 		problem_set(d, d->startup_message);
+		d->snapshot.starts_anyway = true;
 		n->due_ms = now_ms + WITHOUT_DISK_MS;
 	}
-	if (n->running || now_ms < n->due_ms)
+	if (n->running)
 		return;
+	if (now_ms < n->due_ms) {
+		/* A process that is stuck on the disk must not cost the result of an earlier check. */
+		if (!n->disk_is_back && tool_check_due(d, now_ms) &&
+		    runner_reap_strays(&d->runner) == 0)
+			tool_check_run(d, now_ms);
+		return;
+	}
 	n->due_ms = now_ms + WITHOUT_DISK_MS;
 
 	/* A process that is stuck on one block device must not end the search, because the disk may

@@ -166,6 +166,10 @@ void check_block_device(struct check_report *r, const struct check_disk_info *di
  */
 #define CHECK_RECORD_VARIABLE "QDISK_CHECK_RECORD"
 
+/** That record may follow a line with this prefix and a hexadecimal mask: the nodes whose fencing
+ * outage mode would not accept, because it is not known to cut the power. */
+#define CHECK_OUTLIVE_PREFIX "outlive "
+
 /** qdisk-check-paths prints this before the interface that corosync and the quorum disk share. */
 #define CHECK_INTERFACE_PREFIX "interface "
 

@@ -18,6 +18,15 @@ uint32_t status_votes_of(const struct status_snapshot *s, qd_mask nodes)
 	return sum;
 }
 
+bool status_is_majority(const struct status_snapshot *s, qd_mask side)
+{
+	qd_mask nodes = 0;
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
+		nodes |= qd_bit(s->node[i].id);
+	return qd_is_majority(side, nodes);
+}
+
 bool status_on_disk(const struct status_snapshot *s, const struct status_node *n)
 {
 	return n->up && !qd_has(s->corosync.disk_failed, n->id);
@@ -70,7 +79,7 @@ bool status_has_vote_without_disk(const struct status_snapshot *s)
 
 	if (!s->outage.possible || votes >= s->corosync.quorum)
 		return false;
-	return s->outage.stopped || 2 * votes > status_votes_of(s, UINT64_MAX);
+	return s->outage.stopped || status_is_majority(s, s->corosync.members);
 }
 
 bool status_members_need_disk(const struct status_snapshot *s)

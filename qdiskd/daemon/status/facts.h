@@ -14,6 +14,9 @@
 /** Return the sum of the own votes of these nodes. */
 uint32_t status_votes_of(const struct status_snapshot *s, qd_mask nodes);
 
+/** Return true if `side` is a majority for outage mode, by the vote guard's own test. */
+bool status_is_majority(const struct status_snapshot *s, qd_mask side);
+
 /**
  * Return true if the node is up and has the quorum disk. A node reports a disk failure over
  * corosync well before it times out and `up` becomes false.

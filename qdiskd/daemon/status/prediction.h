@@ -30,6 +30,7 @@ struct outcome {
 	bool one_wins;	       /* only one node of `quorate` wins, and it is not known which */
 	bool needs_majority;   /* no node would have quorum if all were isolated */
 	bool too_early;	       /* `quorate` is uncertain, because corosync has just started there */
+	qd_mask outliving;     /* the lost nodes whose fencing would not restore quorum */
 	const char *preferred; /* why the guests' rule picks the node in `quorate`; or NULL */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };

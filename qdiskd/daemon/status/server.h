@@ -238,6 +238,9 @@ struct status_snapshot {
 	bool two_node; /* corosync has reloaded quorum.two_node, with which it would not start */
 	bool proxmox;  /* this is a node of Proxmox VE, which distributes corosync.conf itself */
 	char startup_problem[QD_FINDING_LEN]; /* why a new start would fail; "" if it would not */
+	bool starts_anyway; /* that is only the absent disk, without which this daemon has started */
+	/* With outage mode, the nodes whose fencing is not known to cut the power. */
+	qd_mask may_outlive_fencing;
 	char check_error[QD_FINDING_LEN]; /* the first error of `qdisk-tool check`; "" if none */
 	const char
 		*check_missing; /* static text: why that check has no result; NULL if it has one */

@@ -11,6 +11,11 @@ static bool election_runs(const struct status_snapshot *s)
 	return !s->master && !s->outage.active;
 }
 
+static bool would_not_start(const struct status_snapshot *s)
+{
+	return s->startup_problem[0] && !s->starts_anyway;
+}
+
 /* Return true if it is known that this node could not fence another one, or could not take over
  * its data. */
 static bool takeover_blocked(const struct status_snapshot *s)
@@ -54,7 +59,7 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 	} else if (!status_can_predict(s, now_ms)) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");
-	} else if (harm > HARM_UNKNOWN || s->startup_problem[0] || s->strays || s->two_node ||
+	} else if (harm > HARM_UNKNOWN || would_not_start(s) || s->strays || s->two_node ||
 		   takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
 	} else if (status_freeze_is_unsafe(s)) {

@@ -21,6 +21,32 @@ bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 	return false;
 }
 
+/* A fence_qdisk device stands for the node's methods in cluster.conf. */
+static enum fence_effect fence_device_effect(struct fence_session *s, const struct cib_device *d)
+{
+	if (d->isolates)
+		return FENCE_EFFECT_STORAGE;
+	if (!agent_has_trait(d->agent, AGENT_NEEDS_QDISKD))
+		return fence_agent_effect(s, FENCE_IN_CIB, d->agent, "");
+	return fence_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
+}
+
+bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
+			      const struct cib_node *node)
+{
+	bool power = cib->watchdog_fences;
+
+	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
+		const enum fence_effect effect =
+			cib_device_targets(d, node) ? fence_device_effect(s, d) : FENCE_EFFECT_NONE;
+
+		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
+			return false;
+		power |= effect == FENCE_EFFECT_POWER;
+	}
+	return power && !cib_fencing_needs_quorum(cib, node);
+}
+
 /* Return true if a node cannot be running after Pacemaker has fenced it, whichever device did that. */
 static bool has_only_power_fencing(struct fence_session *s, const struct cib *cib)
 {

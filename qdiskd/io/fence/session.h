@@ -372,6 +372,11 @@ bool fence_agent_powers_off(struct fence_session *s, const char *agent);
 bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 				 const struct cib_node *node);
 
+/** Return true if Pacemaker's success in fencing the task's node counts as FENCE_POWERED_OFF, even if
+ * this node has no quorum. `node` is the task's node in the CIB, or NULL if it is not there. */
+bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
+			      const struct cib_node *node);
+
 /** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
  * has none that may leave a node running. The agents are run to read their metadata. */
 bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes);

@@ -156,10 +156,12 @@ static void add_daemon_problems(const struct qd_params *params, const struct cib
 	(void)json_object_put(r);
 }
 
-/* Print the first error for qdiskd, which keeps only the last 512 bytes of the output. A failing
- * disk is left out, because qdiskd has more recent information about that. */
-static int first_error_print(const struct check_report *report)
+/* Print these nodes and the first error for qdiskd, which keeps only the last 512 bytes of the output.
+ * A failing disk is left out, because qdiskd has more recent information about that. */
+static int record_print(const struct check_report *report, qd_mask outliving)
 {
+	if (outliving)
+		(void)printf(CHECK_OUTLIVE_PREFIX "%llx\n", (unsigned long long)outliving);
 	for (unsigned i = 0; i < report->count; i++) {
 		const struct check_finding *c = &report->finding[i];
 
@@ -176,6 +178,7 @@ int cmd_check(const struct options *o)
 	static struct check_context all, *const g = &all;
 	int rc = read_config(g, choose_file(o->where));
 	const struct cib *cib;
+	qd_mask outliving = 0;
 
 	if (rc != TOOL_OK)
 		return rc;
@@ -191,7 +194,7 @@ int cmd_check(const struct options *o)
 	if (!g->config.corosync_conf_only)
 		check_fence_agents(g->config.file, &g->host);
 	if (g->params.outage_mode)
-		tool_check_outage_methods(&g->inputs, &g->host);
+		outliving = tool_check_outage_fencing(&g->inputs, cib, &g->host);
 	tool_check_fence_host(&g->config, cib, &g->host);
 	tool_check_units(&g->host);
 	g->loopback = hosts_loopback_local(&g->config);
@@ -199,7 +202,7 @@ int cmd_check(const struct options *o)
 	g->inputs.loopback_address = g->loopback.address;
 	check_configuration(&g->inputs, &g->report);
 	if (getenv(CHECK_RECORD_VARIABLE))
-		return first_error_print(&g->report);
+		return record_print(&g->report, outliving);
 	if (!o->where)
 		add_daemon_problems(&g->params, cib, &g->report);
 	if (o->json)

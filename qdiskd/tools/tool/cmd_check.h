@@ -69,9 +69,15 @@ void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
  */
 const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report);
 
-/** Warn of each node that has a method in cluster.conf whose success outage mode would not accept.
- * This asks the agents for their metadata. */
-void tool_check_outage_methods(const struct check_inputs *inputs, struct check_report *report);
+/**
+ * Find the nodes after whose fencing outage mode would give no vote, and warn of those that have
+ * methods in cluster.conf. This asks the agents for their metadata.
+ *
+ * @param cib  the result of tool_check_pacemaker()
+ * @return those nodes
+ */
+qd_mask tool_check_outage_fencing(const struct check_inputs *inputs, const struct cib *cib,
+				  struct check_report *report);
 
 /**
  * Return true if the cluster is a pair whose nodes race to fence each other in a partition without

@@ -489,11 +489,13 @@ old_option() {
 default_outage_finds() {
 	agent=$1 conf "$dev" && sed -i 's/outage_mode="0"//' "$tmp/conf" && finds 0 "${@:2}"
 }
+# may_outlive MASK: the check tells qdiskd that the fencing of these nodes may not cut the power.
+may_outlive() { QDISK_CHECK_RECORD=1 checked 0 -c "$tmp/conf" && [ "$(cat "$tmp/out")" = "${1:+outlive $1}" ]; }
 lone_start() {
 	script_make
 	agent_make mpath "cat '$tmp/storage.xml'"
-	default_outage_finds fence_home agent-metadata outage-fencing && [ ! -e "$tmp/shots" ] &&
-		default_outage_finds fence_power && default_outage_finds fence_mpath agent-unfence
+	default_outage_finds fence_home agent-metadata outage-fencing && [ ! -e "$tmp/shots" ] && may_outlive 3 &&
+		default_outage_finds fence_power && may_outlive '' && default_outage_finds fence_mpath agent-unfence
 }
 script_in_cib() {
 	script_make

@@ -9,6 +9,7 @@
 
 #include "daemon/daemon.h"
 #include "daemon/clock.h"
+#include "daemon/exit_status.h"
 #include "daemon/process.h"
 #include "io/system/libexec.h"
 
@@ -20,7 +21,8 @@ static const struct runner_result finds_error = { .end = RUNNER_EXITED,
 static struct daemon d;
 static uint64_t now_s;
 static struct runner_command started;
-static struct runner_result tool; /* how `qdisk-tool check` ends */
+static struct runner_result tool;    /* how `qdisk-tool check` ends */
+static struct runner_result dry_run; /* how `qdiskd -n` ends */
 static unsigned strays;
 static bool disk_fails;
 
@@ -62,7 +64,7 @@ static unsigned pass(unsigned seconds)
 		while (started.done) {
 			const runner_done_fn done = started.done;
 			const bool is_tool = strcmp(started.args[0], "check") == 0;
-			struct runner_result result = is_tool ? tool : passes;
+			struct runner_result result = is_tool ? tool : dry_run;
 
 			started.done = NULL;
 			checks += is_tool;
@@ -77,7 +79,7 @@ static void setup(void)
 {
 	memset(&d, 0, sizeof(d));
 	now_s = 100;
-	tool = passes;
+	tool = dry_run = passes;
 	strays = 0;
 	disk_fails = false;
 }
@@ -88,6 +90,31 @@ CASE(check_runs_at_startup_and_then_every_five_minutes, setup, is(pass(1), 1),
 CASE(result_is_missing_until_the_check_has_run, setup, disk_fails = true, is(pass(100), 0),
      assert_string_equal(d.snapshot.check_missing, "'qdisk-tool check' has not run yet"),
      disk_fails = false, is(pass(2), 1), assert_null(d.snapshot.check_missing))
+
+TEST(daemon_without_the_disk_runs_the_check_and_tells_the_disk_from_other_problems, setup)
+{
+	d.disk.absent = disk_fails = true;
+	dry_run =
+		(struct runner_result){ .end = RUNNER_EXITED, .code = EXIT_DEVICE, .output = "x" };
+	is(pass(20), 1);
+	assert_null(d.snapshot.check_missing);
+	assert_true(d.snapshot.starts_anyway);
+	dry_run.code = EXIT_CONFIG;
+	(void)pass(10);
+	assert_false(d.snapshot.starts_anyway);
+}
+
+TEST(check_reports_the_nodes_that_may_outlive_their_fencing, setup)
+{
+	tool = finds_error;
+	tool.output = CHECK_OUTLIVE_PREFIX "12\nerror\tname\tquorum is ignored\n";
+	is(pass(1), 1);
+	is(d.snapshot.may_outlive_fencing, qd_bit(2) | qd_bit(5));
+	assert_string_equal(d.snapshot.check_error, "quorum is ignored");
+	tool = passes;
+	(void)pass(30);
+	is(d.snapshot.may_outlive_fencing, 0);
+}
 
 TEST(change_of_the_configuration_causes_one_check, setup)
 {
