@@ -20,6 +20,13 @@ enum qd_logmsg_id {
 	QD_LOGMSG_COUNT
 };
 
+/** Why this node's heartbeat is overdue, for the messages that report the consequences. */
+enum qd_lapse_cause {
+	QD_LAPSE_DISK,	     /* I/O fails or hangs */
+	QD_LAPSE_UNREADABLE, /* its own slot is unreadable */
+	QD_LAPSE_PAUSE,	     /* the daemon has not been running */
+};
+
 /** A log message with the arguments for the placeholders in its text. */
 struct qd_logmsg {
 	enum qd_logmsg_id id;

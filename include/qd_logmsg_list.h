@@ -94,6 +94,7 @@ LOGMSG(MASTER, INFO, "master", "Assuming master role")
 /* `node` is the previous master, which named this node as its successor when it shut down. */
 LOGMSG(TAKEOVER, INFO, "master", "Assuming master role, handed over by node %N")
 LOGMSG(MASTER_IS, INFO, "master", "Node %I is the master%S")
+/* a is this node's ID. If `node` is the same, qd_logmsg_format() uses a different text. */
 LOGMSG(MASTER_LOST, NOTICE, NULL, "no longer following node %N as master")
 LOGMSG(ABDICATE, WARNING, NULL, "Master conflict: abdicating (node %N is master too)")
 /* This node gives up the master role and the vote, because the nodes outside its partition use a
@@ -113,14 +114,15 @@ LOGMSG(STALE_VOTE, CRIT, NULL,
 LOGMSG(LATE_VOTE, CRIT, NULL,
        "killing corosync: it stalled while receiving the quorum disk vote, and could count that "
        "vote in the next membership. Restart the cluster services here")
+/* b is an enum qd_lapse_cause. */
 LOGMSG(EXPIRED_VOTE, CRIT, NULL,
        "killing corosync: it may still count the quorum disk vote, which this node can no longer "
        "renew on the disk. Check the storage path, then restart the cluster services here")
 LOGMSG(STALLED_VOTE, CRIT, NULL,
        "killing corosync: it is not responding, and could still count the quorum disk vote after "
        "another node has taken over. Restart the cluster services here")
-/* The heartbeat age has reached withdraw_timeout. b is 1 if the cause is that this node's own slot
- * is unreadable; qd_logmsg_format() then uses a different text. */
+/* The heartbeat age has reached withdraw_timeout. b is an enum qd_lapse_cause, and
+ * qd_logmsg_format() has a text for each. */
 LOGMSG(HEARTBEAT_OVERDUE, WARNING, NULL,
        "no heartbeat written for %A ms, vote withdrawn. Check the path to the quorum disk")
 /* The heartbeat age has reached heartbeat_timeout, so this node begins a new incarnation. b has the
@@ -237,7 +239,7 @@ REASON(NOT_CONNECTED, "corosync is not running or not responding")
 REASON(STOPPING, "qdiskd is stopping")
 REASON(STARTING, "qdiskd is initializing")
 REASON(OUTRANKED, "another node has a better score, or only its partition can be quorate")
-REASON(HEARTBEAT_OVERDUE, "this node cannot write heartbeats to the quorum disk")
+REASON(HEARTBEAT_OVERDUE, "this node's heartbeat on the quorum disk is overdue")
 REASON(NO_MASTER, "no master has been elected")
 REASON(TWO_MASTERS, "more than one node claims to be master")
 /* Also reported for a node in the quorate set until its first cast; see choose(). */

@@ -90,8 +90,8 @@ const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
 		return vote_event(d, (enum qd_vote)msg->a);
 	if (msg->id == QD_LOGMSG_IO_IN_FLIGHT || msg->id == QD_LOGMSG_IO_RECOVERED)
 		return late_io_event(d, msg->id == QD_LOGMSG_IO_RECOVERED);
-	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
-		return disk_lost_event(d);
+	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE) /* a pause has its own event, "stalled" */
+		return msg->b == QD_LAPSE_PAUSE ? NULL : disk_lost_event(d);
 	if (msg->id == QD_LOGMSG_COROSYNC_GONE || msg->id == QD_LOGMSG_COROSYNC_STALLED ||
 	    msg->id == QD_LOGMSG_COROSYNC_BACK)
 		return corosync_event(d, msg->id == QD_LOGMSG_COROSYNC_BACK);

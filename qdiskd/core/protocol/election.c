@@ -102,7 +102,8 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 	else if (s->master == s->elect.master_logged)
 		return;
 	else if (s->master == 0)
-		logmsg_add(out, QD_LOGMSG_MASTER_LOST, s->elect.master_logged, 0, 0);
+		logmsg_add(out, QD_LOGMSG_MASTER_LOST, s->elect.master_logged, s->params.node_id,
+			   0);
 	else if (s->master != s->params.node_id)
 		logmsg_add(out, QD_LOGMSG_MASTER_IS, s->master, 0, 0);
 	if (s->master_count <= 1)

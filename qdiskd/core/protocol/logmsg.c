@@ -15,15 +15,27 @@ static const struct {
 #undef LOGMSG
 };
 
-/* Return the template of a message, or NULL if it has none. Three messages have a variant for an
- * unreadable slot. In particular, writes may succeed while this node's own slot is unreadable
- * and still not count as heartbeats, so the usual text would be misleading. */
+/* Return the template of a message, or NULL if it has none. Some messages have variants, because
+ * the usual text would be misleading. In particular, writes may succeed while this node's own slot is
+ * unreadable and still not count as heartbeats, and a pause is no fault of the storage. */
 static const char *logmsg_template(const struct qd_logmsg *msg)
 {
-	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE && msg->b)
+	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE && msg->b == QD_LAPSE_PAUSE)
+		return "no heartbeat written for %A ms because qdiskd did not run, vote withdrawn. "
+		       "Check whether this machine was paused or overloaded";
+	if (msg->id == QD_LOGMSG_NEW_INCARNATION && msg->b == QD_LAPSE_PAUSE)
+		return "no heartbeat written for %A ms because qdiskd did not run, so other nodes "
+		       "may have taken over; this node will rejoin";
+	if (msg->id == QD_LOGMSG_EXPIRED_VOTE && msg->b == QD_LAPSE_PAUSE)
+		return "killing corosync: it may still count the quorum disk vote, which expired "
+		       "while qdiskd did not run. Check whether this machine was paused or "
+		       "overloaded, then restart the cluster services here";
+	if (msg->id == QD_LOGMSG_MASTER_LOST && msg->a == msg->node)
+		return "this node is no longer the master";
+	if (msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE && msg->b == QD_LAPSE_UNREADABLE)
 		return "this node's own slot has been unreadable for %A ms, vote withdrawn. Check "
 		       "the storage for corruption or stale reads";
-	if (msg->id == QD_LOGMSG_NEW_INCARNATION && msg->b)
+	if (msg->id == QD_LOGMSG_NEW_INCARNATION && msg->b == QD_LAPSE_UNREADABLE)
 		return "this node's own slot has been unreadable for %A ms, so other nodes may "
 		       "have taken over; this node will rejoin when the slot is readable";
 	if (msg->id == QD_LOGMSG_BID_RESCINDED && !msg->a)

@@ -14,6 +14,18 @@ CASE(wake_up_is_scheduled_for_withdraw_timeout_then_heartbeat_timeout, follower,
      is(m.s.wake_ms, m.tick_ms + WITHDRAW_TIMEOUT), alarm_at(WITHDRAW_TIMEOUT),
      is(m.s.wake_ms, m.tick_ms + HEARTBEAT_TIMEOUT))
 
+CASE(lapse_without_any_step_is_blamed_on_a_pause, follower, alarm_at(HEARTBEAT_TIMEOUT),
+     is(m.logmsg[QD_LOGMSG_HEARTBEAT_OVERDUE].b, QD_LAPSE_PAUSE),
+     is(m.logmsg[QD_LOGMSG_NEW_INCARNATION].b, QD_LAPSE_PAUSE))
+
+TEST(lapse_of_a_running_daemon_is_blamed_on_the_disk, follower)
+{
+	for (uint64_t ms = 100; ms < WITHDRAW_TIMEOUT + 100; ms += 100)
+		alarm_at(ms);
+	is(m.logged[QD_LOGMSG_HEARTBEAT_OVERDUE], 1);
+	is(m.logmsg[QD_LOGMSG_HEARTBEAT_OVERDUE].b, QD_LAPSE_DISK);
+}
+
 /* The heartbeat age counts from the start of the write, not from its completion. */
 CASE(heartbeat_age_counts_from_start_of_write, follower, tick_and_read(), write_done(150),
      is(qd_heartbeat_age_ms(&m.s, m.tick_ms + 160), 160))

@@ -177,6 +177,21 @@ TEST(timeout_log_message_distinguishes_unreadable_slot_from_failed_write)
 		"taken over; this node will rejoin when the slot is readable");
 }
 
+TEST(log_messages_after_a_pause_do_not_blame_the_storage)
+{
+	static const enum qd_logmsg_id ids[] = { QD_LOGMSG_HEARTBEAT_OVERDUE,
+						 QD_LOGMSG_NEW_INCARNATION,
+						 QD_LOGMSG_EXPIRED_VOTE };
+
+	for (unsigned i = 0; i < sizeof(ids) / sizeof(ids[0]); i++) {
+		has(line(ids[i], 2, 9000, QD_LAPSE_PAUSE), "qdiskd did not run");
+		lacks(line(ids[i], 2, 9000, QD_LAPSE_PAUSE), "path");
+	}
+}
+
+CASE(former_master_does_not_speak_of_following_itself, NULL,
+     assert_string_equal(line(QD_LOGMSG_MASTER_LOST, 2, 2, 0), "this node is no longer the master"))
+
 TEST(io_log_message_distinguishes_read_from_write)
 {
 	struct qd_logmsg msg = { .id = QD_LOGMSG_IO_SLOW, .a = 61000, .b = 50000 };

@@ -61,7 +61,7 @@ both_omissions_reported() {
 a_hung_disk_loses_no_event() {
 	cluster_restore
 	lun_path 2 hang rw
-	await $((3 * (RIG_MASTER_S + 10))) log_contains 2 "vote withdrawn: this node cannot write heartbeats to the quorum disk"
+	await $((3 * (RIG_MASTER_S + 10))) log_contains 2 "vote withdrawn: this node's heartbeat on the quorum disk is overdue"
 	refute tells 1 '  n2 .*\[disk-hangs'
 	lun_path 2 ok
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) tells 1 '  n2 +quorum disk is not responding: .*\[disk-hangs\]'

@@ -170,7 +170,7 @@ legacy_32_dropped_write_does_not_count_as_heartbeat() {
 	lun_path "$victim" drop w
 	await $((3 * RIG_MASTER_S)) node_off "$victim"
 	log_contains "$victim" "ignoring a stale read from the quorum disk"
-	log_contains "$victim" "vote withdrawn: this node cannot write heartbeats to the quorum disk"
+	log_contains "$victim" "vote withdrawn: this node's heartbeat on the quorum disk is overdue"
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$rest"
 	comes_back "$victim" "$since"
 }
