@@ -148,6 +148,7 @@ pair_starts_while_disk_hangs() {
 	pair_boots_without_disk hang
 	log_contains 1 "starting without the quorum disk, until it is back: no device has the label 'rig'"
 	refute node_exec 1 "$RIG_BUILD/qdiskd" -n 2> /dev/null
+	await 90 status_is 1 .verdict 'would survive the next failure.'
 	pair_uses_disk_when_it_returns
 }
 
