@@ -9,17 +9,16 @@
 #include "io/disk/identity.h"
 #include "mkqdisk.h"
 
-static void disk_print(const struct mk_options *o, const struct discover_disk *disk)
+static void disk_print(const struct mk_options *o, const struct discover_disk *disk,
+		       const struct discover_paths *paths)
 {
-	static struct discover_paths paths; /* large */
 	struct qd_label label = disk->probe.label;
 	char created[MK_TIME_MAX], uuid[DISCOVER_UUID_MAX];
 
 	mk_time_text(label.created_s, created);
-	discover_paths(&o->roots, disk->probe.rdev, &paths);
-	for (unsigned i = 0; i < paths.count; i++)
-		printf("%s:\n", paths.path[i]);
-	if (paths.count == 0)
+	for (unsigned i = 0; i < paths->count; i++)
+		printf("%s:\n", paths->path[i]);
+	if (paths->count == 0)
 		printf("%s:\n", disk->path);
 	printf("\tMagic:                %08x\n"
 	       "\tLabel:                %s\n"
@@ -85,6 +84,19 @@ static void blocks_print(const struct discover_disk *disk)
 	}
 }
 
+static void disks_print(const struct mk_options *o, const struct discover_list *list)
+{
+	static struct discover_paths paths[DISCOVER_DISKS_MAX]; /* large */
+
+	if (list->count > 0)
+		discover_paths(&o->roots, list, paths);
+	for (unsigned i = 0; i < list->count; i++) {
+		disk_print(o, &list->disk[i], &paths[i]);
+		if (o->debug >= MK_DEBUG_STATUS)
+			blocks_print(&list->disk[i]);
+	}
+}
+
 /* Return true if the error means that the scan worked, but did not find exactly one disk. */
 static bool is_match_count_error(int error)
 {
@@ -108,11 +120,7 @@ int mk_list(const struct mk_options *o)
 		return mk_warn("cannot list the block devices from %s: %s",
 			       o->roots.partitions ? o->roots.partitions : "/proc/partitions",
 			       device_error(-error));
-	for (unsigned i = 0; i < list->count; i++) {
-		disk_print(o, &list->disk[i]);
-		if (o->debug >= MK_DEBUG_STATUS)
-			blocks_print(&list->disk[i]);
-	}
+	disks_print(o, list);
 	for (unsigned i = 0; i < list->skip_count; i++)
 		mk_warn("%s; not listed", list->skip[i]);
 	if (error < 0) {

@@ -20,7 +20,7 @@
 #define DISCOVER_DISKS_MAX 128
 /** Maximum number of skipped devices that a scan result describes. */
 #define DISCOVER_SKIPS_MAX 32
-/** Maximum number of names that discover_paths() returns. */
+/** Maximum number of names that discover_paths() returns for one disk. */
 #define DISCOVER_PATHS_MAX 64
 /** Maximum number of block devices that a scan probes at once. The others follow in further rounds. */
 #define DISCOVER_ROUND_MAX 1024
@@ -220,8 +220,13 @@ struct discover_paths {
 	char path[DISCOVER_PATHS_MAX][DISCOVER_PATH_MAX];
 };
 
-/** Find all names of a device under /dev. Opens only directories and crosses no mount point. */
-void discover_paths(const struct discover_roots *roots, dev_t rdev,
+/**
+ * Find all names of the listed disks, in a single walk through /dev. Opens only directories and
+ * crosses no mount point.
+ *
+ * @param[out] ret_paths  an array of list->count elements, in the order of list->disk
+ */
+void discover_paths(const struct discover_roots *roots, const struct discover_list *list,
 		    struct discover_paths *ret_paths);
 
 #endif

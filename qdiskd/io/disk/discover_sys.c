@@ -166,7 +166,17 @@ static int path_compare(const void *a, const void *b)
 	return strcmp(a, b);
 }
 
-void discover_paths(const struct discover_roots *roots, dev_t rdev,
+/* Add a name to each listed disk that has this device number. */
+static void name_add(const struct discover_list *list, dev_t rdev, const FTSENT *e,
+		     struct discover_paths *paths)
+{
+	for (unsigned i = 0; i < list->count; i++) {
+		if (list->disk[i].probe.rdev == rdev && paths[i].count < DISCOVER_PATHS_MAX)
+			memcpy(paths[i].path[paths[i].count++], e->fts_path, e->fts_pathlen + 1u);
+	}
+}
+
+void discover_paths(const struct discover_roots *roots, const struct discover_list *list,
 		    struct discover_paths *ret_paths)
 {
 	char root[DISCOVER_PATH_MAX], *const roots_of_walk[] = { root, NULL };
@@ -174,9 +184,10 @@ void discover_paths(const struct discover_roots *roots, dev_t rdev,
 	FTS *walk;
 
 	(void)snprintf(root, sizeof(root), "%s", root_dev(roots)); /* it fits */
-	ret_paths->count = 0;
+	for (unsigned i = 0; i < list->count; i++)
+		ret_paths[i].count = 0;
 	walk = fts_open(roots_of_walk, FTS_PHYSICAL | FTS_XDEV | FTS_NOCHDIR, NULL);
-	while (walk && ret_paths->count < DISCOVER_PATHS_MAX && (e = fts_read(walk)) != NULL) {
+	while (walk && (e = fts_read(walk)) != NULL) {
 		struct stat st = { .st_mode = 0 };
 
 		/* Only a symbolic link or a special file can lead to a block device. */
@@ -188,11 +199,12 @@ void discover_paths(const struct discover_roots *roots, dev_t rdev,
 			continue;
 		if (stat(e->fts_path, &st) < 0)
 			continue;
-		if (S_ISBLK(st.st_mode) && st.st_rdev == rdev)
-			memcpy(ret_paths->path[ret_paths->count++], e->fts_path,
-			       e->fts_pathlen + 1u);
+		if (S_ISBLK(st.st_mode))
+			name_add(list, st.st_rdev, e, ret_paths);
 	}
 	if (walk)
 		(void)fts_close(walk); /* read only */
-	qsort(ret_paths->path, ret_paths->count, sizeof(ret_paths->path[0]), path_compare);
+	for (unsigned i = 0; i < list->count; i++)
+		qsort(ret_paths[i].path, ret_paths[i].count, sizeof(ret_paths[i].path[0]),
+		      path_compare);
 }
