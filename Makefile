@@ -270,6 +270,10 @@ define bench_quick
 		tests/bench/bench.sh 5 fast power cable pause
 	$(Q)tests/bench/report.sh $B/bench-quick tests/bench
 endef
+define bench_commands
+	$(Q)$(build) $(helpers)
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/commands.sh
+endef
 define bench_cycle
 	$(Q)$(build) $(helpers) $T/sim
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/cycle.sh
@@ -449,6 +453,7 @@ help:
 	@echo '  bench           compare with two_node, qnetd, sbd and fencing; three hours'
 	@echo '                  BENCH=quick compares only failovers, in fifteen minutes'
 	@echo '                  BENCH=cycle measures the cost of a cycle'
+	@echo '                  BENCH=commands measures the CPU time of the commands'
 	@echo
 	@echo 'Test (see tests/README):'
 	@echo '  check           install missing packages and run the main tests; five minutes'

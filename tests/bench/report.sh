@@ -6,6 +6,7 @@
 #
 # The report has two parts, the failovers and the cost of an idle minute, and each says how it was
 # measured. If CELLS has no results for one part, that part of an existing report is kept.
+# So is its last section, which commands.sh writes.
 #
 # The first two code blocks of the report are a table for qdisk-overview(7) and a text plot for README.
 # tests/lint/bench_report.sh checks that those copies match.
@@ -284,6 +285,7 @@ part() {
 
 failovers_text=$(part failovers "$FAILOVERS" "/^$COST_HEADING/q; p")
 cost_text=$(part cost cost "/^$COST_HEADING/,/^## / { /^## Why/!p }")
+commands_text=$([ ! -e "$to/report.md" ] || sed -n '/^## The CPU time of the commands/,$p' "$to/report.md")
 
 cat > "$to/report.md" << END
 $failovers_text
@@ -304,4 +306,5 @@ depends on a race within Pacemaker, so the rounds of one configuration differ by
 qdiskd therefore leaves the request to the controller if corosync has already dropped the node and the
 partition has quorum.
 END
+[ -z "$commands_text" ] || printf '\n%s\n' "$commands_text" >> "$to/report.md"
 echo "$to/report.md is written; copy its first block into man/qdisk-overview.7 and its second into README"
