@@ -9,7 +9,7 @@
 # Environment: RIG_BUILD     the directory of the programs under test (default build/)
 #              BENCH_PARTS   the parts to measure (default: devices events changes cman). If it is set,
 #                            the section is printed and the report is left alone.
-# shellcheck disable=SC2317	# called by name
+# shellcheck disable=SC2015,SC2317	# called by name
 # shellcheck source=tests/integration/cluster/cman/cman_tool.inc
 . "$(dirname "$0")/../integration/cluster/cman/cman_tool.inc"
 # shellcheck source=tests/lib/rig/pacemaker.sh
