@@ -72,6 +72,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	for (uint32_t i = 0; i < cib.device_count; i++)
 		MUST(!strchr(cib.device[i].agent, '/') ||
 		     strncmp(cib.device[i].agent, "external/", strlen("external/")) == 0);
+	cib_done(&cib);
 	fd = fuzz_file(f.at, f.left);
 	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
 	list_check(path, index);

@@ -45,5 +45,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		MUST(error[0] && fuzz_one_line(error));
 	(void)pacemaker_cluster_read(xml, size, valid ? &cib : NULL, &cluster);
 	(void)pacemaker_history_pending(xml, size);
+	cib_done(&cib);
 	return 0;
 }

@@ -38,7 +38,7 @@ qdiskd/io/system        program    qb
 qdiskd/io/disk          stateless  libaio.h blkid
 qdiskd/io/config        program    libxml
 qdiskd/io/corosync      stateless  corosync
-qdiskd/io/pacemaker     stateless  crm
+qdiskd/io/pacemaker     stateless  crm libxml
 qdiskd/io/fence         stateless
 qdiskd/daemon/status    stateless
 qdiskd/daemon           program

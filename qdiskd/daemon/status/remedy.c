@@ -290,6 +290,7 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 		return remedy_of("remove the delay; 'qdisk-tool check' names the device");
 	case OBSTACLE_NONE:
 	case OBSTACLE_UNKNOWN:
+	case OBSTACLE_CIB_LIMIT:
 	case OBSTACLE_MAINTENANCE:
 	case OBSTACLE_WINDOW:
 	case OBSTACLE_NO_STORAGE:

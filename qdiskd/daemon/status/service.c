@@ -175,6 +175,8 @@ struct obstacle service_obstacle(const struct status_snapshot *s, struct afterma
 
 	if (self && service_lacks_storage(s))
 		return obstacle_of(OBSTACLE_NO_STORAGE, self);
+	if (after.lost && s->pacemaker.cib_exceeds != CIB_LIMIT_NONE)
+		return obstacle_of(OBSTACLE_CIB_LIMIT, 0);
 	if (s->pacemaker.state == SURVEY_RUNNING)
 		found = pacemaker_obstacle(s, after);
 	if (found.kind == OBSTACLE_NONE)
@@ -197,6 +199,9 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		break;
 	case OBSTACLE_UNKNOWN:
 		qd_text_add(text, size, "%s", service_unknown_reason(s));
+		break;
+	case OBSTACLE_CIB_LIMIT:
+		qd_text_add(text, size, "%s", cib_limit_text(s->pacemaker.cib_exceeds));
 		break;
 	case OBSTACLE_MAINTENANCE:
 		qd_text_add(text, size, "Pacemaker is in maintenance mode");

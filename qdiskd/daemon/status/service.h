@@ -15,6 +15,7 @@ struct obstacle {
 	enum obstacle_kind {
 		OBSTACLE_NONE,
 		OBSTACLE_UNKNOWN,	/* Pacemaker's state is not known, so there may be one */
+		OBSTACLE_CIB_LIMIT,	/* the CIB is too large, so its fencing cannot be used */
 		OBSTACLE_MAINTENANCE,	/* Pacemaker is in maintenance mode */
 		OBSTACLE_WINDOW,	/* a maintenance window delays fencing; without Pacemaker */
 		OBSTACLE_UNCLEAN,	/* Pacemaker reports `nodes` as unclean */

@@ -24,7 +24,7 @@ static bool takeover_blocked(const struct status_snapshot *s)
 		if (s->node[i].reported_off)
 			return true;
 	}
-	return service_lacks_storage(s);
+	return service_lacks_storage(s) || s->pacemaker.cib_exceeds != CIB_LIMIT_NONE;
 }
 
 /* Return true if the failure of a node would stop the services on the healthy nodes too. */

@@ -394,18 +394,6 @@ static char *contents_read(struct clusterconf *cc, int fd, ssize_t *ret_size)
 	return NULL;
 }
 
-const struct clusterconf_element *clusterconf_tree_read(const char *path, char *error,
-							size_t error_size)
-{
-	struct clusterconf cc = { .file = path, .error = error, .error_size = error_size };
-	int fd = file_open(&cc);
-	ssize_t size = 0;
-	const char *bytes = fd < 0 ? NULL : contents_read(&cc, fd, &size);
-
-	fd_close(&fd);
-	return bytes ? tree_build(&cc, bytes, (size_t)size) : NULL;
-}
-
 /* Return true if the text, such as an agent's arguments, appears to set a password. */
 static bool has_password(const char *text)
 {

@@ -43,10 +43,6 @@ const struct clusterconf_element *clusterconf_tree_parse(const char *file, const
 							 size_t size, char *error,
 							 size_t error_size);
 
-/** Read and parse a file. The result and `error` are as for clusterconf_tree_parse(). */
-const struct clusterconf_element *clusterconf_tree_read(const char *path, char *error,
-							size_t error_size);
-
 /** Return the value of an attribute, or NULL if it is absent. */
 const char *clusterconf_get(const struct clusterconf_element *e, const char *name);
 
@@ -56,23 +52,6 @@ const struct clusterconf_element *clusterconf_child(const struct clusterconf_ele
 
 /** Return the next sibling that has the same name as `e`, or NULL. */
 const struct clusterconf_element *clusterconf_next(const struct clusterconf_element *e);
-
-/** Return true if the element has this attribute with exactly this value. */
-bool clusterconf_is(const struct clusterconf_element *e, const char *attribute, const char *value);
-
-/**
- * Return the next element with this name at any depth below `top`, in document order after `e`, or
- * NULL if there is none. If `e` is NULL, return the first such element.
- */
-const struct clusterconf_element *clusterconf_below(const struct clusterconf_element *top,
-						    const struct clusterconf_element *e,
-						    const char *name);
-
-/** Iterate over all descendants of `top` that have this name. `top` may be NULL. */
-#define for_each_below(e, top, name)                                                          \
-	for (const struct clusterconf_element *e = (top) ? clusterconf_below(top, NULL, name) \
-							 : NULL;                              \
-	     e; e = clusterconf_below(top, e, name))
 
 /** Iterate over the children of `parent` that have this name. `parent` may be NULL. */
 #define for_each_child(e, parent, name)                                                       \

@@ -186,27 +186,3 @@ bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_ele
 	config->pool_used += (uint32_t)size;
 	return true;
 }
-
-bool clusterconf_is(const struct clusterconf_element *e, const char *attribute, const char *value)
-{
-	const char *text = clusterconf_get(e, attribute);
-
-	return text && strcmp(text, value) == 0;
-}
-
-const struct clusterconf_element *clusterconf_below(const struct clusterconf_element *top,
-						    const struct clusterconf_element *e,
-						    const char *name)
-{
-	e = e ? e : top;
-	do {
-		if (e->children) {
-			e = e->children;
-			continue;
-		}
-		while (e != top && !e->next)
-			e = e->parent;
-		e = e == top ? NULL : e->next;
-	} while (e && strcmp(e->name, name) != 0);
-	return e;
-}

@@ -53,8 +53,12 @@ static bool has_only_power_fencing(struct fence_session *s, const struct cib *ci
 	if (cib->fencing_disabled || cib_fencing_may_leave_running(cib))
 		return false;
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		const enum fence_effect effect = fence_agent_effect(s, FENCE_IN_CIB, d->agent, "");
+		enum fence_effect effect;
 
+		/* The session keeps the metadata of only one agent. */
+		if (d->repeats_agent)
+			continue;
+		effect = fence_agent_effect(s, FENCE_IN_CIB, d->agent, "");
 		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
 			return false;
 	}

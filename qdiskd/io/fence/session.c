@@ -33,8 +33,10 @@ struct fence_session *fence_session_new(const struct fence_task *task, const cha
 
 void fence_session_free(struct fence_session *s)
 {
-	if (s)
-		runner_close(&s->runner);
+	if (!s)
+		return;
+	runner_close(&s->runner);
+	cib_done(&s->cib);
 	free(s);
 }
 
@@ -93,6 +95,11 @@ const struct cib *fence_session_cib(struct fence_session *s)
 	}
 	s->cib_tried = true;
 	return s->cib_valid ? &s->cib : NULL;
+}
+
+enum cib_limit fence_session_cib_exceeds(struct fence_session *s)
+{
+	return fence_session_cib(s) ? CIB_LIMIT_NONE : s->cib.exceeds;
 }
 
 const struct cib_node *fence_session_cib_node(struct fence_session *s)

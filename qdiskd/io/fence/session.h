@@ -89,6 +89,9 @@ bool fence_stop_requested(void);
  * be read. It is read on first use, and a read error is reported once. */
 const struct cib *fence_session_cib(struct fence_session *s);
 
+/** Return the limit because of which that configuration cannot be read, or CIB_LIMIT_NONE. */
+enum cib_limit fence_session_cib_exceeds(struct fence_session *s);
+
 /** Return the entry for the task's node in that configuration, or NULL if there is none. */
 const struct cib_node *fence_session_cib_node(struct fence_session *s);
 

@@ -6,6 +6,9 @@
  * references. This reader extracts what Pacemaker's tools do not report: the nodes' names, the
  * fencing levels, and what kind of fencing each device provides. If a value depends on something
  * that it does not evaluate, it reports every value that may apply.
+ *
+ * Its time and memory grow linearly with the document. It uses libxml2 and the heap, so the daemon
+ * calls it only in its helper program. cib_internal.h lists its files.
  */
 #ifndef QD_PACEMAKER_CIB_H
 #define QD_PACEMAKER_CIB_H
@@ -15,6 +18,7 @@
 #include <stdint.h>
 #include <sys/socket.h>
 
+#include "cib_limit.h"
 #include "qd_config.h"
 
 /** Pacemaker replaces this file by a rename on every change. It outlives a stopped Pacemaker. */
@@ -22,10 +26,7 @@
 #define CIB_NAME "cib.xml"
 #define CIB_FILE CIB_DIR "/" CIB_NAME
 
-#define CIB_DEVICES_MAX	  256u
 #define CIB_ADDRESSES_MAX 256u
-#define CIB_LEVELS_MAX	  256u
-#define CIB_LEVEL_LEN	  1024u /* bytes in the list of a level's devices, including the NUL */
 
 /** The parameters of a fence device that delay it, and the cluster property that does. */
 #define CIB_DEVICE_DELAYS  "pcmk_delay_base pcmk_delay_max delay"
@@ -34,7 +35,7 @@
 /** The prefix of the names under which add-disk saves the settings that it changes. */
 #define CIB_SAVED "qdisk-saved-"
 
-struct clusterconf_element;
+struct cib_tree;
 
 /** A cluster node. The CIB keeps former nodes, so two entries may have the same ID. */
 struct cib_node {
@@ -52,13 +53,19 @@ struct cib_device {
 	char agent[QD_NODE_NAME_LEN];	/* such as fence_ipmilan; "?" if the type is no agent */
 	char address[QD_NODE_NAME_LEN]; /* its parameter ip or ipaddr; "" if it has none */
 	qd_mask targets;		/* the nodes that it may fence */
+	qd_mask listed_for;		/* the nodes that have it in one of their levels */
 	bool type_is_path; /* `agent` is "?" because the type may lead to a program anywhere */
 	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */
 	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
 	bool aptpl;    /* it has the parameter aptpl */
 	bool cycles;   /* with method=cycle, it may report a reboot while the node still runs */
-	bool has_own_actions;	    /* a parameter replaces its reboot, off or on */
-	bool edit_restarts;	    /* see cib_edit_restarts() */
+	bool has_own_actions; /* a parameter replaces its reboot, off or on */
+	bool repeats_agent;   /* an earlier device has the same agent */
+	/* Pacemaker may restart services when a parameter of this device changes. In a cluster that
+	 * uses unfencing, a change of any fence device makes it unfence again, and restart what runs
+	 * on the unfenced nodes. It also restarts what is ordered after the device, or shares its
+	 * parameters. */
+	bool edit_restarts;
 	uint32_t status_timeout_ms; /* pcmk_status_timeout, at most QD_MS_MAX; 0 if it is not set */
 };
 
@@ -66,8 +73,9 @@ struct cib_device {
 struct cib_level {
 	qd_mask targets; /* the nodes for which Pacemaker may use this level */
 	uint32_t
-		selector; /* a digest of its target-pattern or target-attribute; 0 if it has neither */
-	char devices[CIB_LEVEL_LEN]; /* resource IDs, separated by commas */
+		selector; /* equal for the levels that have the same target, pattern or attribute */
+	uint32_t index;	  /* Pacemaker tries the levels of a selector in this order */
+	char *devices;	  /* resource IDs, separated by commas */
 };
 
 /** Pacemaker's no-quorum-policy. With rules, it is freeze only if it has no other value. */
@@ -84,9 +92,10 @@ enum cib_policy {
  * a rule. The structure is too large for the stack.
  */
 struct cib {
-	/* The element <configuration>, or NULL. It is valid until another XML document is parsed. */
-	const struct clusterconf_element *configuration;
-	bool fencing_disabled; /* stonith-enabled or fencing-enabled is false */
+	struct cib_tree *tree;	/* the document; see cib_internal.h */
+	enum cib_limit exceeds; /* why the CIB was refused with -EFBIG; all else is zero then */
+	bool has_configuration; /* the document has the element <configuration> */
+	bool fencing_disabled;	/* stonith-enabled or fencing-enabled is false */
 	bool maintenance_mode;
 	bool no_startup_fencing; /* startup-fencing is false */
 	bool action_off;	 /* stonith-action or fencing-action is "off" or "poweroff" */
@@ -108,8 +117,9 @@ struct cib {
 	uint32_t digest; /* changes when a device, its location or a level is changed */
 	uint32_t node_count, device_count, level_count;
 	struct cib_node node[QD_NODE_MAX];
-	struct cib_device device[CIB_DEVICES_MAX];
-	struct cib_level level[CIB_LEVELS_MAX];
+	struct cib_device *device; /* `device_count` entries */
+	struct cib_level *level;   /* `level_count` entries */
+	qd_mask nodes_with_levels;
 	/* The addresses of the services: the first CIB_ADDRESSES_MAX numeric values of the parameter
 	 * ip of IPaddr and IPaddr2 resources. */
 	uint32_t address_count;
@@ -117,17 +127,20 @@ struct cib {
 };
 
 /**
- * Parse a CIB. This uses the XML reader's only tree; see io/config/tree.h.
+ * Parse a CIB.
  *
  * @param xml, size   the document, which need not be NUL-terminated
- * @param[out] ret    undefined on failure
+ * @param[out] ret    the caller releases it with cib_done(); after a failure it holds no memory
  * @param[out] error  on failure, one line of at most `error_size` bytes including the NUL
- * @return 0, or -EINVAL if the document is malformed or has too many devices or levels
+ * @return 0; -EFBIG if the CIB exceeds a limit in cib_limit.h; -EINVAL if it is malformed; -ENOMEM
  */
 int cib_parse(const char *xml, size_t size, struct cib *ret, char *error, size_t error_size);
 
 /** Read and parse a file. Return as cib_parse(), or the negative errno of a failed read. */
 int cib_read(const char *path, struct cib *ret, char *error, size_t error_size);
+
+/** Release the memory, and zero the structure. One that is all zero is accepted. */
+void cib_done(struct cib *cib);
 
 /** Convert a duration such as "90", "1.5s", "5 min" or "PT1M30S". False if it has another form. */
 bool cib_duration_parse(const char *text, uint64_t *ret_ms);
@@ -137,20 +150,6 @@ bool cib_duration_parse(const char *text, uint64_t *ret_ms);
  * longest, because a limit that is too short would prevent fencing.
  */
 uint32_t cib_duration_ms(const char *text);
-
-/** Return true if the parameters in `e` have rules, or refer to ones that are defined elsewhere. */
-bool cib_needs_evaluation(const struct clusterconf_element *e);
-
-/**
- * Return true if Pacemaker may restart services when a parameter of this fence device changes.
- * In a cluster that uses unfencing, a change of any fence device makes it unfence again, and
- * restart what runs on the unfenced nodes. It also restarts what is ordered after the device,
- * or shares its parameters.
- */
-bool cib_edit_restarts(const struct cib *cib, const struct clusterconf_element *device);
-
-/** Return the template that a primitive names, or NULL. It belongs to the same document. */
-const struct clusterconf_element *cib_template_of(const struct clusterconf_element *primitive);
 
 /**
  * Find Pacemaker's entry for a corosync node. If corosync.conf has no name for a node, Pacemaker

@@ -3,15 +3,14 @@
 #include "cib_change.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
+#include "cib_internal.h"
 #include "io/config/known_agents.h"
-#include "io/config/tree.h"
 
 #define SPACES		" \t\r\n"
-#define LEVEL_INDEX_MAX 9ul
+#define LEVEL_INDEX_MAX 9u
 
 /* The shortest and the longest of several delays. */
 struct delay_range {
@@ -20,91 +19,77 @@ struct delay_range {
 
 /* ---- Elements and values ---- */
 
-static const struct clusterconf_element *section(const struct cib *cib, const char *name)
-{
-	return cib->configuration ? clusterconf_child(cib->configuration, name) : NULL;
-}
-
-/* Return the value of an attribute, or "". */
-static const char *text_of(const struct clusterconf_element *e, const char *attribute)
-{
-	const char *text = clusterconf_get(e, attribute);
-
-	return text ? text : "";
-}
-
 /* Return the first value of this name in the sets of this kind, or "". */
-static const char *value_in(const struct clusterconf_element *e, const char *kind, const char *name)
+static const char *value_in(const xmlNode *e, const char *kind, const char *name)
 {
-	for_each_child (set, e, kind) {
-		for_each_child (pair, set, "nvpair") {
-			if (clusterconf_is(pair, "name", name))
-				return text_of(pair, "value");
+	for_each_element (set, e, kind) {
+		for_each_element (pair, set, "nvpair") {
+			if (xml_is(pair, "name", name))
+				return xml_text(pair, "value");
 		}
 	}
 	return "";
 }
 
-static const char *parameter(const struct clusterconf_element *device, const char *name)
+static const char *parameter(const struct cib_primitive *p, const char *name)
 {
-	const char *own = value_in(device, "instance_attributes", name);
+	const char *own = value_in(p->own, "instance_attributes", name);
 
-	return own[0] ? own : value_in(cib_template_of(device), "instance_attributes", name);
+	return own[0] ? own : value_in(p->template, "instance_attributes", name);
 }
 
 /* Return a cluster property: `unset` if it has no entry, and "" if it has several or a rule. */
 static const char *property(const struct cib *cib, const char *name, const char *unset)
 {
-	const struct clusterconf_element *options = section(cib, "crm_config");
+	const xmlNode *options = cib_section(cib, "crm_config");
 	const char *value = NULL;
 
 	for_each_below (pair, options, "nvpair") {
-		if (!clusterconf_is(pair, "name", name))
+		if (!xml_is(pair, "name", name))
 			continue;
-		if (value || clusterconf_child(pair->parent, "rule"))
+		if (value || xml_child(pair->parent, "rule"))
 			return "";
-		value = text_of(pair, "value");
+		value = xml_text(pair, "value");
 	}
 	return value ? value : unset;
 }
 
 /* This leaves out a device with a template, whose parameters belong to other devices too. */
-static bool is_device(const struct clusterconf_element *e)
+static bool is_device(const xmlNode *e)
 {
-	return clusterconf_is(e, "class", "stonith");
+	return xml_is(e, "class", "stonith");
 }
 
-static bool has_several_sets(const struct clusterconf_element *device)
+static bool has_several_sets(const xmlNode *device)
 {
-	const struct clusterconf_element *set = clusterconf_child(device, "instance_attributes");
+	const xmlNode *set = xml_child(device, "instance_attributes");
 
-	return set && clusterconf_next(set);
+	return xml_next(set, "instance_attributes") != NULL;
 }
 
-static bool is_editable(const struct cib *cib, const struct clusterconf_element *device)
+static bool is_editable(const struct cib_primitive *p)
 {
-	return !has_several_sets(device) && !cib_needs_evaluation(device) &&
-	       !cib_edit_restarts(cib, device);
+	return !has_several_sets(p->own) && !cib_needs_evaluation(p->own) && !p->edit_restarts;
 }
 
 /* ---- Delays and the policy ---- */
 
 void cib_delays_visit(const struct cib *cib, void (*visit)(const struct cib_delay *delay))
 {
-	const struct clusterconf_element *resources = section(cib, "resources");
 	const char *names = CIB_DEVICE_DELAYS;
 	char name[QD_NODE_NAME_LEN], saved[sizeof(CIB_SAVED) + QD_NODE_NAME_LEN];
 
 	while (cib_list_next(&names, name)) {
 		(void)snprintf(saved, sizeof(saved), CIB_SAVED "%s", name);
-		for_each_below (e, resources, "primitive") {
-			if (!is_device(e))
+		for_each_primitive (p, cib) {
+			if (!is_device(p->own))
 				continue;
-			visit(&(struct cib_delay){ .device = text_of(e, "id"),
-						   .name = name,
-						   .value = parameter(e, name),
-						   .saved = value_in(e, "meta_attributes", saved),
-						   .editable = is_editable(cib, e) });
+			visit(&(struct cib_delay){
+				.device = xml_text(p->own, "id"),
+				.name = name,
+				.value = parameter(p, name),
+				.saved = value_in(p->own, "meta_attributes", saved),
+				.editable = is_editable(p) });
 		}
 	}
 	visit(&(struct cib_delay){ .device = "",
@@ -146,56 +131,50 @@ const char *cib_replaceable_policy(const struct cib *cib)
 
 /* ---- The fence race of a pair with two_node ---- */
 
-static bool can_race(const struct cib *cib, const struct clusterconf_element *e)
+/* `device` is NULL if it is disabled or does not exist. */
+static bool can_race(const struct cib_device *device)
 {
-	const struct cib_device *device = cib_device_find(cib, text_of(e, "id"));
-
 	return device && !agent_has_trait(device->agent, AGENT_CANNOT_RACE);
 }
 
 bool cib_can_race(const struct cib *cib)
 {
-	const struct clusterconf_element *resources = section(cib, "resources");
-
-	for_each_below (e, resources, "primitive") {
-		if (can_race(cib, e))
+	for_each_primitive (p, cib) {
+		if (can_race(p->device))
 			return true;
 	}
 	return false;
 }
 
-/* Return the index of the level if it has this device, and 0 otherwise. */
-static unsigned long index_in(const struct clusterconf_element *level,
-			      const struct clusterconf_element *device)
-{
-	if (!cib_list_has(text_of(level, "devices"), text_of(device, "id")))
-		return 0;
-	return strtoul(text_of(level, "index"), NULL, 10);
-}
-
 /* Return the index of the first level that can race. One with only fence_kdump cannot. */
-static unsigned long first_racing_index(const struct cib *cib)
+static uint32_t first_racing_index(const struct cib *cib)
 {
-	const struct clusterconf_element *resources = section(cib, "resources");
-	unsigned long first = LEVEL_INDEX_MAX;
+	uint32_t first = LEVEL_INDEX_MAX;
+	char id[QD_NODE_NAME_LEN];
 
-	for_each_child (level, section(cib, "fencing-topology"), "fencing-level") {
-		for_each_below (e, resources, "primitive") {
-			if (index_in(level, e) > 0 && can_race(cib, e))
-				first = MIN(first, index_in(level, e));
+	for (const struct cib_level *l = cib->level; l < cib->level + cib->level_count; l++) {
+		for (const char *list = l->devices; cib_list_next(&list, id);) {
+			if (l->index > 0 && can_race(cib_device_find(cib, id)))
+				first = MIN(first, l->index);
 		}
 	}
 	return first;
 }
 
-static bool is_backup(const struct cib *cib, const struct clusterconf_element *device,
-		      unsigned long first_index)
+/* Set the flag of each entry in cib->device that is in a later level than that one. */
+static void backups_mark(const struct cib *cib, bool is_backup[CIB_DEVICES_MAX])
 {
-	for_each_child (level, section(cib, "fencing-topology"), "fencing-level") {
-		if (index_in(level, device) > first_index)
-			return true;
+	const uint32_t first_index = first_racing_index(cib);
+	char id[QD_NODE_NAME_LEN];
+
+	for (const struct cib_level *l = cib->level; l < cib->level + cib->level_count; l++) {
+		for (const char *list = l->devices; cib_list_next(&list, id);) {
+			const struct cib_device *device = cib_device_find(cib, id);
+
+			if (device && l->index > first_index)
+				is_backup[device - cib->device] = true;
+		}
 	}
-	return false;
 }
 
 static void range_add(struct delay_range *range, uint32_t delay_ms)
@@ -204,7 +183,7 @@ static void range_add(struct delay_range *range, uint32_t delay_ms)
 	range->max_ms = MAX(range->max_ms, delay_ms);
 }
 
-static struct delay_range base_delays(const struct clusterconf_element *device)
+static struct delay_range base_delays(const struct cib_primitive *device)
 {
 	const char *base = parameter(device, "pcmk_delay_base");
 	const bool is_by_node = strchr(base, ':') != NULL;
@@ -222,13 +201,13 @@ static struct delay_range base_delays(const struct clusterconf_element *device)
 }
 
 /* pcmk_delay_max includes pcmk_delay_base, so only the difference is random. */
-static bool has_random_delay(const struct clusterconf_element *device)
+static bool has_random_delay(const struct cib_primitive *device)
 {
 	return cib_duration_ms(parameter(device, "pcmk_delay_max")) > base_delays(device).min_ms;
 }
 
 /* The device has no random delay, so any pcmk_delay_max cuts all of its base delays short. */
-static void fixed_delays_add(struct delay_range *range, const struct clusterconf_element *device)
+static void fixed_delays_add(struct delay_range *range, const struct cib_primitive *device)
 {
 	const uint32_t agent_ms = cib_duration_ms(parameter(device, "delay"));
 	const uint32_t limit_ms = cib_duration_ms(parameter(device, "pcmk_delay_max"));
@@ -243,12 +222,11 @@ static bool has_priority_delay(const struct cib *cib)
 {
 	if (cib_duration_ms(property(cib, CIB_PRIORITY_DELAY, "")) == 0)
 		return false;
-	for_each_below (set, cib->configuration, "meta_attributes") {
-		for_each_child (pair, set, "nvpair") {
-			const char *value = text_of(pair, "value");
+	for_each_below (set, cib->tree->configuration, "meta_attributes") {
+		for_each_element (pair, set, "nvpair") {
+			const char *value = xml_text(pair, "value");
 
-			if (clusterconf_is(pair, "name", "priority") &&
-			    value[strspn(value, "+-0. ")])
+			if (xml_is(pair, "name", "priority") && value[strspn(value, "+-0. ")])
 				return true;
 		}
 	}
@@ -258,42 +236,39 @@ static bool has_priority_delay(const struct cib *cib)
 /* A delay on a backup device does not decide a race, and fixed delays do so only if they differ. */
 bool cib_race_has_delay(const struct cib *cib)
 {
-	const struct clusterconf_element *resources = section(cib, "resources");
-	const unsigned long first_index = first_racing_index(cib);
 	struct delay_range fixed = { .min_ms = UINT32_MAX, .max_ms = 0 };
+	bool is_backup[CIB_DEVICES_MAX] = { false };
 
-	for_each_below (e, resources, "primitive") {
-		if (!can_race(cib, e) || is_backup(cib, e, first_index))
+	backups_mark(cib, is_backup);
+	for_each_primitive (p, cib) {
+		if (!can_race(p->device) || is_backup[p->device - cib->device])
 			continue;
-		if (has_random_delay(e))
+		if (has_random_delay(p))
 			return true;
-		fixed_delays_add(&fixed, e);
+		fixed_delays_add(&fixed, p);
 	}
 	return fixed.min_ms < fixed.max_ms || has_priority_delay(cib);
 }
 
 bool cib_undelayed_devices_visit(const struct cib *cib, void (*visit)(const char *id))
 {
-	const struct clusterconf_element *resources = section(cib, "resources");
 	bool any_editable = false;
 
-	for_each_below (e, resources, "primitive") {
-		if (!can_race(cib, e) || !is_editable(cib, e))
+	for_each_primitive (p, cib) {
+		if (!can_race(p->device) || !is_editable(p))
 			continue;
 		any_editable = true;
-		if (!has_random_delay(e))
-			visit(text_of(e, "id"));
+		if (!has_random_delay(p))
+			visit(xml_text(p->own, "id"));
 	}
 	return any_editable;
 }
 
 void cib_protected_devices_visit(const struct cib *cib, void (*visit)(const char *id))
 {
-	const struct clusterconf_element *resources = section(cib, "resources");
-
-	for_each_below (e, resources, "primitive") {
-		if (can_race(cib, e) && cib_edit_restarts(cib, e))
-			visit(text_of(e, "id"));
+	for_each_primitive (p, cib) {
+		if (can_race(p->device) && p->edit_restarts)
+			visit(xml_text(p->own, "id"));
 	}
 }
 
@@ -302,21 +277,22 @@ void cib_protected_devices_visit(const struct cib *cib, void (*visit)(const char
 void cib_qdisk_devices_visit(const struct cib *cib, void (*visit)(const char *id))
 {
 	static const char *const kinds[] = { "template", "primitive" };
-	const struct clusterconf_element *resources = section(cib, "resources");
+	const xmlNode *resources = cib_section(cib, "resources");
 
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		for_each_below (e, resources, kinds[i]) {
-			if (is_device(e) && agent_has_trait(text_of(e, "type"), AGENT_NEEDS_QDISKD))
-				visit(text_of(e, "id"));
+			if (is_device(e) &&
+			    agent_has_trait(xml_text(e, "type"), AGENT_NEEDS_QDISKD))
+				visit(xml_text(e, "id"));
 		}
 	}
 }
 
 void cib_saved_settings_visit(const struct cib *cib, void (*visit)(const char *name))
 {
-	for_each_below (pair, cib->configuration, "nvpair") {
-		if (strncmp(text_of(pair, "name"), CIB_SAVED, strlen(CIB_SAVED)) == 0)
-			visit(text_of(pair, "name"));
+	for_each_below (pair, cib->tree->configuration, "nvpair") {
+		if (strncmp(xml_text(pair, "name"), CIB_SAVED, strlen(CIB_SAVED)) == 0)
+			visit(xml_text(pair, "name"));
 	}
 }
 
@@ -332,7 +308,7 @@ static const char *after_name(const char *hosts, const char *node)
 	return strncmp(hosts, node, strlen(node)) == 0 ? hosts + strlen(node) : NULL;
 }
 
-static bool serves_only(const struct clusterconf_element *device, const char *node)
+static bool serves_only(const struct cib_primitive *device, const char *node)
 {
 	const char *list = parameter(device, "pcmk_host_list");
 	const char *map = parameter(device, "pcmk_host_map");
@@ -346,8 +322,20 @@ static bool serves_only(const struct clusterconf_element *device, const char *no
 
 void cib_node_devices_visit(const struct cib *cib, const char *node, void (*visit)(const char *id))
 {
-	for_each_child (e, section(cib, "resources"), "primitive") {
-		if (is_device(e) && !has_several_sets(e) && serves_only(e, node))
-			visit(text_of(e, "id"));
+	for_each_primitive (p, cib) {
+		if (xml_is_named(p->own->parent, "resources") && is_device(p->own) &&
+		    !has_several_sets(p->own) && serves_only(p, node))
+			visit(xml_text(p->own, "id"));
 	}
+}
+
+bool cib_has_valid_ids(const struct cib *cib)
+{
+	const xmlNode *resources = cib_section(cib, "resources");
+
+	for_each_below (e, resources, "primitive") {
+		if (xmlValidateName((const xmlChar *)xml_text(e, "id"), /* space */ 0) != 0)
+			return false;
+	}
+	return true;
 }

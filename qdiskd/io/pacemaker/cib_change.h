@@ -3,8 +3,7 @@
  * The part of the CIB's reader that decides what add-disk, remove-disk and remove-node must edit.
  * qdisk-cib asks through qdisk-setup-helper, and applies the edits.
  *
- * These functions use cib->configuration, so no other XML document may have been parsed since the
- * CIB. The strings that they provide belong to that tree.
+ * The strings that these functions provide belong to the CIB.
  */
 #ifndef QD_PACEMAKER_CIB_CHANGE_H
 #define QD_PACEMAKER_CIB_CHANGE_H
@@ -57,5 +56,8 @@ void cib_saved_settings_visit(const struct cib *cib, void (*visit)(const char *n
 
 /** Visit each fence device that certainly serves only this node, and is in no group or clone. */
 void cib_node_devices_visit(const struct cib *cib, const char *node, void (*visit)(const char *id));
+
+/** Return true if the ID of every primitive is a name in XML. Without a schema, it may be any text. */
+bool cib_has_valid_ids(const struct cib *cib);
 
 #endif

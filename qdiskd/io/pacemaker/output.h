@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Parse the XML that Pacemaker's command-line tools print. These functions use the XML reader's
- * only tree, so they must not be called while another document is being read. */
+/* Parse the XML that Pacemaker's command-line tools print. */
 #ifndef QD_PACEMAKER_OUTPUT_H
 #define QD_PACEMAKER_OUTPUT_H
 

@@ -33,6 +33,7 @@ enum field {
 	MAY_ONLY_ISOLATE,
 	HAS_DLM,
 	ONLY_FENCE_QDISK,
+	CIB_EXCEEDS,
 	FIELDS
 };
 
@@ -63,6 +64,7 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size)
 		[WOULD_FENCE] = survey->would_fence,
 		[NO_STARTUP_FENCING] = survey->no_startup_fencing,
 		[DEVICE_DELAYED] = survey->device_delayed,
+		[CIB_EXCEEDS] = survey->cib_exceeds,
 		[GUESTS] = survey->guests,
 		[PENDING] = cluster->nodes.pending,
 		[BUSY] = cluster->busy,
@@ -85,7 +87,8 @@ bool survey_parse(const char *text, struct survey *ret)
 			return false;
 		text = end;
 	}
-	if (field[STATE] > SURVEY_RUNNING || field[GUESTS] > QD_GUESTS_HA)
+	if (field[STATE] > SURVEY_RUNNING || field[GUESTS] > QD_GUESTS_HA ||
+	    field[CIB_EXCEEDS] > CIB_LIMIT_LEVELS)
 		return false;
 	*ret = (struct survey){
 		.state = (enum survey_state)field[STATE],
@@ -99,6 +102,7 @@ bool survey_parse(const char *text, struct survey *ret)
 		.would_fence = field[WOULD_FENCE] != 0,
 		.no_startup_fencing = field[NO_STARTUP_FENCING] != 0,
 		.device_delayed = field[DEVICE_DELAYED] != 0,
+		.cib_exceeds = (enum cib_limit)field[CIB_EXCEEDS],
 		.guests = (enum qd_guests)field[GUESTS],
 		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
 			     .fencing_disabled = field[FENCING_DISABLED] != 0,

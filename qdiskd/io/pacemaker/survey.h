@@ -33,9 +33,10 @@ struct survey {
 	/* Pacemaker has a means of fencing, even if that is switched off at present. This and
 	 * the next flag are also true if the CIB file cannot be read. */
 	bool would_fence;
-	bool no_startup_fencing; /* the CIB file has startup-fencing=false */
-	bool device_delayed;	 /* a fence device in the CIB file has a delay */
-	bool only_fence_qdisk;	 /* that agent is the only means of fencing in the CIB file */
+	bool no_startup_fencing;    /* the CIB file has startup-fencing=false */
+	bool device_delayed;	    /* a fence device in the CIB file has a delay */
+	bool only_fence_qdisk;	    /* that agent is the only means of fencing in the CIB file */
+	enum cib_limit cib_exceeds; /* the CIB file cannot be read because of this limit */
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its first three flags are, and with any other

@@ -7,11 +7,13 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "io/config/clusterconf.h"
 #include "io/system/clock.h"
 #include "io/system/libexec.h"
 
 #define SECONDS_LEN 32u
+
+/* crm_mon can print more about a resource than the CIB has. Only the pages in use take memory. */
+#define OUTPUT_MAX (2 * CIB_BYTES_MAX)
 
 /* Start one of our helper programs with the arguments in `what`. */
 static void helper_start(struct runner *r, struct runner_job *job, const char *name,
@@ -35,8 +37,8 @@ static int run(struct runner *r, struct runner_job *job, struct runner_command w
 static int run_for_output(struct runner *r, struct runner_job *job, struct runner_command what,
 			  uint64_t limit_ms)
 {
-	*job = (struct runner_job){ .output = calloc(1, CLUSTERCONF_BYTES_MAX + 1),
-				    .output_max = CLUSTERCONF_BYTES_MAX };
+	*job = (struct runner_job){ .output = calloc(1, OUTPUT_MAX + 1), .output_max = OUTPUT_MAX };
+	what.unthrottled = true;
 	return job->output ? run(r, job, what, limit_ms) : -1;
 }
 

@@ -197,6 +197,7 @@ int runner_start(struct runner *r, uint32_t slot, const struct runner_command *c
 	s->pid = 0;
 	s->start_ms = now_ms;
 	s->deadline_ms = now_ms + c->deadline_ms;
+	s->drain_pause_ms = c->unthrottled ? 0 : DRAIN_PAUSE_MS;
 	s->drain_ms = 0;
 	s->done = c->done;
 	s->output = c->output;
@@ -384,7 +385,7 @@ void runner_expire(struct runner *r, uint32_t slot, uint64_t now_ms)
 static void slot_drain(struct runner_slot *s, uint64_t now_ms)
 {
 	if (s->state == RUNNER_RUNNING && output_read(s))
-		s->drain_ms = now_ms + DRAIN_PAUSE_MS;
+		s->drain_ms = now_ms + s->drain_pause_ms;
 	else
 		fd_close(&s->output_fd);
 }

@@ -81,6 +81,7 @@ struct runner_command {
 	const char *input;		   /* text for stdin, then EOF; NULL: /dev/null */
 	bool keep_output;		   /* false: stdout and stderr are /dev/null */
 	bool discard_stderr;		   /* with keep_output: only stdout is kept */
+	bool unthrottled;	 /* with keep_output: read without pauses; not for the main loop */
 	runner_output_fn output; /* with keep_output: gets all output before `done`; may be NULL */
 	const char *const *env;	 /* NULL-terminated "NAME=value", added to PATH; may be NULL */
 	uint32_t deadline_ms;	 /* timeout, counted from runner_start(); at least 1 */
@@ -101,6 +102,7 @@ struct runner_slot {
 	pid_t pid; /* 0 until the spawn thread has started the process */
 	int pid_fd, output_fd;
 	uint64_t start_ms, deadline_ms; /* absolute, on CLOCK_BOOTTIME */
+	uint32_t drain_pause_ms;	/* the pause after each read of the output */
 	uint64_t drain_ms;		/* when to resume reading the output; 0 if not paused */
 	runner_done_fn done;
 	runner_output_fn output;

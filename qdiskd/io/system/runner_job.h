@@ -21,7 +21,7 @@ struct runner_job {
  * Start a program. If that fails, the job has ended with RUNNER_LOST. `job` must stay at its address
  * until runner_job_finish() returns.
  *
- * @param what  only its `agent`, `args`, `input` and `env` are used
+ * @param what  only its `agent`, `args`, `input`, `env` and `unthrottled` are used
  */
 void runner_job_start(struct runner *r, struct runner_job *job, struct runner_command what);
 

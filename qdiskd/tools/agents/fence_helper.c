@@ -80,6 +80,8 @@ static enum fence_outcome task_survey(struct fence_session *s)
 
 	if (access(s->task.cib_path, F_OK) == 0)
 		survey = survey_take(&s->runner, fence_session_cib(s));
+	if (survey.state != SURVEY_ABSENT)
+		survey.cib_exceeds = fence_session_cib_exceeds(s);
 	if (survey.state == SURVEY_ABSENT && host_is_proxmox())
 		survey.guests = guests_find(GUESTS_LRM_PID_FILE);
 	survey_format(&survey, text, sizeof(text));
@@ -302,7 +304,7 @@ static int nodes_test(struct subject *t, const char *file)
 	if (t->pacemaker &&
 	    (cib_read(CIB_FILE, &cib, error, sizeof(error)) != 0 ||
 	     cs_config_read(COROSYNC_TIMEOUT_MS, &corosync, error, sizeof(error)) != 0)) {
-		if (!file)
+		if (!file || cib.exceeds != CIB_LIMIT_NONE)
 			return tool_error(TOOL_CONFIG, "%s", error);
 		t->pacemaker = false;
 	}

@@ -1,26 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The commands of qdisk-setup-helper through which qdisk-cib asks the CIB's reader; see helper.h. */
 #include <inttypes.h>
-#include <libxml/parser.h>
 #include <string.h>
 
 #include "helper.h"
-#include "io/config/tree.h"
 #include "io/fence/session.h"
 #include "io/pacemaker/cib_change.h"
+#include "io/pacemaker/cib_edit.h"
 
-/* The status section of a live CIB can be larger than the reader accepts. */
-static void status_remove(xmlDoc *doc)
-{
-	for (xmlNode *e = xmlFirstElementChild(xmlDocGetRootElement(doc)); e;
-	     e = xmlNextElementSibling(e)) {
-		if (strcmp((const char *)e->name, "status") == 0) {
-			xmlUnlinkNode(e);
-			xmlFreeNode(e);
-			return;
-		}
-	}
-}
+#define ERROR_LEN 256u
 
 /* Exit if the text could end a line, a field, or a string in a script's XPath expression. */
 static void text_check(const char *text)
@@ -45,36 +33,33 @@ static void delay_check(const struct cib_delay *d)
  * Pacemaker checks the IDs too, but only if the CIB names a schema. */
 static void values_check(const struct cib *cib)
 {
-	for_each_below (e, cib->configuration, "primitive") {
-		if (xmlValidateName((const xmlChar *)clusterconf_get(e, "id"), /* space */ 0) != 0)
-			helper_fail(
-				"a resource in the CIB has an invalid ID; rename that resource");
-	}
+	if (!cib_has_valid_ids(cib))
+		helper_fail("a resource in the CIB has an invalid ID; rename that resource");
 	cib_delays_visit(cib, delay_check);
 	cib_saved_settings_visit(cib, text_check);
 }
 
-/* Return the CIB in static memory, or exit. The parser's own messages could quote a password. */
-static const struct cib *cib_load(const char *path)
+/* Return the CIB in static memory, or exit. */
+static struct cib *cib_load(const char *path)
 {
 	static struct cib cib; /* large */
-	xmlDoc *doc =
-		xmlReadFile(path, NULL, XML_PARSE_NONET | XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-	char error[256] = "out of memory";
-	xmlChar *text = NULL;
-	int size = 0;
+	char error[ERROR_LEN];
 
-	if (!doc)
-		helper_fail("%s cannot be read as XML", path);
-	status_remove(doc);
-	xmlDocDumpMemory(doc, &text, &size);
-	xmlFreeDoc(doc);
-	if (!text || cib_parse((const char *)text, (size_t)size, &cib, error, sizeof(error)) != 0)
+	cib_done(&cib);
+	if (cib_read(path, &cib, error, sizeof(error)) != 0)
 		helper_fail("%s", error);
-	xmlFree(text);
-	if (cib.configuration)
-		values_check(&cib);
+	values_check(&cib);
 	return &cib;
+}
+
+int helper_cib_limits(char **args)
+{
+	static struct cib cib; /* large */
+	char error[ERROR_LEN];
+
+	if (cib_read(args[0], &cib, error, sizeof(error)) != 0 && cib.exceeds != CIB_LIMIT_NONE)
+		helper_fail("%s", error);
+	return 0;
 }
 
 /* ---- Facts ---- */
@@ -119,7 +104,7 @@ int helper_power_fencing(char **args)
 static bool fact_holds(const struct cib *cib, const char *fact)
 {
 	if (strcmp(fact, "configuration") == 0)
-		return cib->configuration != NULL;
+		return cib->has_configuration;
 	if (strcmp(fact, "fencing-disabled") == 0)
 		return cib->fencing_disabled;
 	if (strcmp(fact, "startup-fencing") == 0)
@@ -233,5 +218,40 @@ int helper_seconds(char **args)
 	if (!cib_duration_parse(args[0], &ms))
 		return 1;
 	printf("%" PRIu64 "\n", (ms + 999) / 1000);
+	return 0;
+}
+
+/* ---- Edits ---- */
+
+static void edit_apply(struct cib_editor *editor, char *line)
+{
+	const char *device = strsep(&line, "|"), *kind = strsep(&line, "|");
+	const char *name = strsep(&line, "|"), *value = strsep(&line, "\n");
+	int rc;
+
+	if (!value)
+		helper_fail("the edit of %s is incomplete", device);
+	rc = cib_editor_apply(editor, (struct cib_edit){ .device = device,
+							 .meta = strcmp(kind, "meta") == 0,
+							 .name = name,
+							 .value = value });
+	if (rc != 0)
+		helper_fail("the fence device %s cannot be edited: %s", device, strerror(-rc));
+}
+
+int helper_cib_edit(char **args)
+{
+	struct cib_editor *editor = cib_editor_new(cib_load(args[0]));
+	char *line = NULL;
+	size_t size = 0;
+
+	if (!editor)
+		helper_fail("out of memory");
+	while (getline(&line, &size, stdin) > 0)
+		edit_apply(editor, line);
+	if (cib_editor_write(editor, args[0]) != 0)
+		helper_fail("%s cannot be written", args[0]);
+	free(line);
+	cib_editor_free(editor);
 	return 0;
 }

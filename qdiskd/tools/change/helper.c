@@ -177,6 +177,8 @@ static const struct {
 	{ "power-fencing", helper_power_fencing, 2, INT_MAX },
 	{ "cib-has", helper_cib_has, 2, 2 },
 	{ "cib-list", helper_cib_list, 2, 3 },
+	{ "cib-limits", helper_cib_limits, 1, 1 },
+	{ "cib-edit", helper_cib_edit, 1, 1 },
 	{ "seconds", helper_seconds, 1, 1 },
 	{ "is-configured", is_configured, 3, 3 },
 	{ "file-check", file_check, 1, 1 },

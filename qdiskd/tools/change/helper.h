@@ -102,6 +102,15 @@ int helper_cib_has(char **args);
  */
 int helper_cib_list(char **args);
 
+/** CIB: fail if this file exceeds a limit of the reader. Any other fault of it is ignored. */
+int helper_cib_limits(char **args);
+
+/**
+ * CIB: apply the edits on standard input to this file; see cib_edit.h. Each is a line
+ * "DEVICE|KIND|NAME|VALUE", where KIND is "instance" or "meta", and an empty VALUE deletes.
+ */
+int helper_cib_edit(char **args);
+
 /** DURATION: print it in seconds, rounded up. Fails without a message if it is not understood. */
 int helper_seconds(char **args);
 

@@ -97,11 +97,18 @@ static void cycling_device_report(void *report, const char *name)
 static void cycling_devices_check(const struct qd_config *c, const struct cib *cib,
 				  struct check_report *report)
 {
+	unsigned count = 0;
+
 	cycling_devices_visit(c, cycling_device_report, report);
 	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
-		if (cib->device[i].cycles)
+		if (cib->device[i].cycles && count++ < TOOL_CHECK_DEVICES_NAMED)
 			cycling_device_report(report, cib->device[i].id);
 	}
+	if (count > TOOL_CHECK_DEVICES_NAMED)
+		check_add_finding(report, QD_SEV_WARNING, "method-cycle",
+				  "set method=onoff for them",
+				  "%u more fence devices have method=cycle",
+				  count - TOOL_CHECK_DEVICES_NAMED);
 }
 
 void tool_check_fence_host(const struct qd_config *c, const struct cib *cib,

@@ -183,9 +183,10 @@ static void cib_delays_check(const struct cib *cib, bool races, struct check_rep
 		"remove the delay, or let this command remove and save it: qdisk-tool add-disk";
 	static const char later[] = "remove the delay when downtime is acceptable, because "
 				    "Pacemaker may then restart the services";
+	unsigned count = 0;
 
 	for (uint32_t i = 0; i < cib->device_count; i++) {
-		if (cib->device[i].delayed)
+		if (cib->device[i].delayed && count++ < TOOL_CHECK_DEVICES_NAMED)
 			check_add_finding(
 				report, QD_SEV_WARNING, "fence-delay",
 				cib->device[i].edit_restarts ? later : remedy,
@@ -194,6 +195,10 @@ static void cib_delays_check(const struct cib *cib, bool races, struct check_rep
 				races ? ", and both nodes may be fenced after a partition in outage mode"
 				      : "");
 	}
+	if (count > TOOL_CHECK_DEVICES_NAMED)
+		check_add_finding(report, QD_SEV_WARNING, "fence-delay", remedy,
+				  "%u more fence devices have a delay",
+				  count - TOOL_CHECK_DEVICES_NAMED);
 	if (cib->delayed_by_priority)
 		check_add_finding(
 			report, QD_SEV_WARNING, "fence-delay", remedy,
@@ -361,8 +366,11 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 		return NULL;
 	inputs->pacemaker = true;
 	if (cib_read(CIB_FILE, &cib, error, sizeof(error)) != 0) {
-		check_add_finding(report, QD_SEV_WARNING, "cib",
-				  "check the CIB with 'crm_verify --live-check'",
+		const bool too_large = cib.exceeds != CIB_LIMIT_NONE;
+
+		check_add_finding(report, too_large ? QD_SEV_ERROR : QD_SEV_WARNING, "cib",
+				  too_large ? CIB_LIMIT_REMEDY
+					    : "check the CIB with 'crm_verify --live-check'",
 				  "the CIB cannot be read, so Pacemaker's fencing was not checked, "
 				  "and qdiskd counts it as storage fencing: %.360s",
 				  error);

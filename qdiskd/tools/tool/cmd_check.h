@@ -12,6 +12,9 @@
 #include "io/pacemaker/cib.h"
 #include "daemon/status/writer.h"
 
+/** A finding names at most this many of Pacemaker's devices, so that it displaces no other finding. */
+#define TOOL_CHECK_DEVICES_NAMED 32u
+
 /**
  * Run `qdisk-tool check`.
  *

@@ -146,6 +146,27 @@ method_cycle_is_named() {
 	refuses 'the fence device bmc has method=cycle' add --show && nothing_run
 }
 
+# Pacemaker is stopped, so only its file shows the size.
+oversized_cib_is_refused() {
+	local words rc=0
+	cluster_runs pcs
+	mkdir -p "$tmp/n1/lib/pacemaker/cib"
+	truncate -s 65M "$tmp/n1/lib/pacemaker/cib/cib.xml"
+	for words in "add-disk $dev" remove-disk; do
+		# shellcheck disable=SC2086	# a list of words
+		refuses 'limit of 64 MiB' node 1 "$BUILD/qdisk-tool" $words --yes < /dev/null && nothing_run || rc=1
+	done
+	rm -r "$tmp/n1/lib/pacemaker"
+	return $rc
+}
+status_section_is_not_copied() {
+	cluster_runs pcs
+	printf '%s\n' '<cib>' '  <configuration>' '    <nodes/>' '  </configuration>' '  <status>' '    <node_state>' \
+		'      <lrm/>' '    </node_state>' '  </status>' '</cib>' > "$tmp/live"
+	printf '#!/bin/sh\ncat %s\n' "$tmp/live" > "$tmp/bin/cibadmin"
+	in_procedure "cib_open $tmp" && grep -v 'node_state\|lrm' "$tmp/live" | diff - "$tmp/cib.new"
+}
+
 busy_pacemaker_is_not_stopped() {
 	cluster_runs pcs
 	printf '#!/bin/sh\nexit 75\n' > "$tmp/bin/cibadmin"
@@ -200,7 +221,7 @@ reason_comes_only_from_root() {
 	[ "$(printf 'reason\n0\n' | node 1 unshare -m sh -c 'mount -t tmpfs none /run; exec qdisk-change-node')" = real ]
 }
 
-plan 22
+plan 24
 loop 4M 512
 data=$dev
 loop 72K 512
@@ -218,6 +239,8 @@ check config_version_is_not_evaluated version_rejected
 check id_from_the_cib_is_no_xpath_expression cib_value_rejected "a' or 'b" 5 'a resource in the CIB has an invalid ID'
 check delay_from_the_cib_is_one_line cib_value_rejected pdu '5&#10;x' 'a fence delay has a control character'
 check add_names_a_device_with_method_cycle method_cycle_is_named
+check cib_beyond_a_limit_is_refused oversized_cib_is_refused
+check status_section_does_not_count_toward_the_limit status_section_is_not_copied
 check busy_pacemaker_does_not_count_as_stopped busy_pacemaker_is_not_stopped
 check busy_corosync_hides_no_node busy_corosync_hides_no_node
 check hung_corosync_ends_the_command corosync_is_silent 124

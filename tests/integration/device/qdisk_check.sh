@@ -295,6 +295,25 @@ pacemaker() {
 	rm "$tmp/cib"
 	return $rc
 }
+# many_devices COUNT: write a CIB whose devices all have a delay and method=cycle.
+many_devices() {
+	{
+		echo '<cib><configuration><resources>'
+		printf '<primitive id="f%s" class="stonith" type="fence_power"><instance_attributes><nvpair name="delay" value="5"/>
+			<nvpair name="method" value="cycle"/></instance_attributes></primitive>' $(seq "$1")
+		echo '</resources></configuration></cib>'
+	} > "$tmp/cib"
+}
+cib_limit() {
+	local rc
+	conf "$dev" && label_lun && many_devices 4096 && checked 0 --json -c "$tmp/conf" &&
+		says '4064 more fence devices have a delay' && says '4064 more fence devices have method=cycle' &&
+		says ocf:qdisk:health && many_devices 4097 && finds 1 cib && says 'limit of 4096 fence devices' &&
+		COROSYNC_CLUSTER_CONFIG_FILE=$tmp/conf tool 3 test-fence && grep -q 'limit of 4096 fence devices' "$tmp/err"
+	rc=$?
+	rm "$tmp/cib"
+	return $rc
+}
 # circle METHOD STATUS NAMES...: Pacemaker fences through fence_qdisk with this method, while qdiskd
 # is configured to fence through Pacemaker.
 circle() {
@@ -635,7 +654,7 @@ with_daemon() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 62
+plan 63
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -659,6 +678,7 @@ check check_exits_3_for_malformed_xml not_well_formed
 check check_exits_3_without_configuration nothing
 check check_exits_2_for_usage_error usage
 check check_reports_problems_in_pacemaker_cib pacemaker
+check cib_beyond_a_limit_is_an_error cib_limit
 check check_reports_circular_fencing_delegation circle 1 fence-circle health-agent
 check check_accepts_agent_with_known_attributes agent_finds 0 none "" fence_good
 check check_reports_unknown_agent_attribute device_and_method

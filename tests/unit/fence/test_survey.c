@@ -65,6 +65,26 @@ CASE(cluster_without_a_cib_does_not_use_pacemaker, setup, take(0, "", ""),
 CASE(pacemaker_that_refuses_a_connection_is_not_stopped, setup, cib_write("", ""),
      take(102, "", ""), is(survey.state, SURVEY_UNCLEAR))
 
+TEST(survey_names_the_limit_that_the_cib_exceeds, setup)
+{
+	cib_write("", "");
+	take(0, "", "");
+	is(survey.cib_exceeds, CIB_LIMIT_NONE);
+	is(truncate(fence.defaults.cib_path, CIB_BYTES_MAX + 1), 0);
+	take(0, "", "");
+	is(survey.state, SURVEY_UNCLEAR);
+	is(survey.cib_exceeds, CIB_LIMIT_BYTES);
+}
+
+/* If the runner paused between its reads, these 20 MB would exceed the time limit for crm_mon. */
+TEST(survey_reads_a_large_report_of_crm_mon, setup)
+{
+	cib_write("", "");
+	take(0, "", "$(yes \"<resource id='$(printf %01000d 0)'/>\" | head -n 20000)");
+	is(survey.state, SURVEY_RUNNING);
+	is(survey.cluster.nodes.online, qd_bit(3) | qd_bit(4));
+}
+
 static bool has_only_fence_qdisk(const char *properties, const char *devices)
 {
 	cib_write(properties, devices);

@@ -6,10 +6,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "../test.h"
-#include "io/config/clusterconf.h"
 #include "io/pacemaker/cib_change.h"
+#include "io/pacemaker/cib_edit.h"
 
 #define NVPAIR(name, value) "<nvpair id='x' name='" name "' value='" value "'/>"
 #define SET(pairs)	    "<instance_attributes id='s'>" pairs "</instance_attributes>"
@@ -32,6 +34,7 @@ static char error[256];
 
 static int parse(const char *xml)
 {
+	cib_done(&cib);
 	return cib_parse(xml, strlen(xml), &cib, error, sizeof(error));
 }
 
@@ -311,7 +314,7 @@ TEST(stopped_device_and_other_resources_are_left_out)
 	is(cib.device_count, 0);
 }
 
-TEST(levels_by_name_take_precedence_over_patterns_and_those_over_attributes)
+TEST(levels_by_name_take_precedence_over_patterns_and_attributes_which_have_no_order)
 {
 	parse_cib("", BMC(""), LEVELS(LEVEL("target-attribute='rack' target-value='7'")));
 	is(cib.level[0].targets, N2);
@@ -319,10 +322,65 @@ TEST(levels_by_name_take_precedence_over_patterns_and_those_over_attributes)
 	is(cib.level[0].targets, 0);
 	parse_cib("", BMC(""),
 		  LEVELS(LEVEL("target-attribute='rack' target-value='7'")
-				 LEVEL("target-pattern='^n[0-9]+$'") LEVEL("target='N1'")));
-	is(cib.level[0].targets, 0);
+				 LEVEL("target-pattern='^n[0-9]+$'") LEVEL("target='n1'")));
+	is(cib.level[0].targets, N2);
 	is(cib.level[1].targets, N2);
 	is(cib.level[2].targets, N1);
+}
+
+TEST(level_with_a_name_in_another_case_takes_no_precedence)
+{
+	parse_cib("", BMC(""), LEVELS(LEVEL("target-pattern='n'") LEVEL("target='N1'")));
+	is(cib.level[0].targets, BOTH);
+	is(cib.level[1].targets, N1);
+}
+
+TEST(levels_share_a_selector_only_if_they_select_in_the_same_way)
+{
+	parse_cib("", BMC(""),
+		  LEVELS(LEVEL("target-pattern='n2'") LEVEL(
+			  "target-attribute='n2' target-value='7'") LEVEL("target-pattern='n2'")));
+	assert_int_not_equal(cib.level[0].selector, cib.level[1].selector);
+	is(cib.level[0].selector, cib.level[2].selector);
+}
+
+TEST(device_is_used_for_a_node_with_levels_only_if_one_lists_it)
+{
+	parse_cib("", BMC("") BACKUP(""), LEVELS(LEVEL("target='n1'")));
+	assert_true(cib_device_is_used(&cib, &cib.device[0], &cib.node[0]));
+	assert_false(cib_device_is_used(&cib, &cib.device[1], &cib.node[0]));
+	assert_true(cib_device_is_used(&cib, &cib.device[1], &cib.node[1]));
+}
+
+#define SERVICE	       "<primitive id='w' class='ocf' type='Dummy'/>"
+#define GROUP(members) "<group id='g'>" members "</group>"
+#define FIRST(id)      "<constraints><rsc_order id='o' first='" id "' then='w'/></constraints>"
+#define TAG(id)	       "<tags><tag id='a'><obj_ref id='" id "'/></tag></tags>"
+
+TEST(edit_of_a_device_restarts_what_follows_it_or_shares_its_parameters)
+{
+	static const struct {
+		const char *resources, *rest;
+		bool restarts;
+	} rows[] = {
+		{ BMC("") SERVICE, FIRST("w") TAG("f"), false },
+		{ BMC("") SERVICE, FIRST("f"), true },
+		{ BMC("") SERVICE, FIRST("a") TAG("f"), true },
+		{ "<clone id='c'>" GROUP(BMC("")) "</clone>", FIRST("c"), true },
+		{ TEMPLATE("") FROM_TEMPLATE(""), FIRST("t"), true },
+		{ GROUP(BMC("") SERVICE), "", true },
+		{ GROUP(SERVICE BMC("")), "", false },
+		{ GROUP(BMC("") BACKUP("")), "", false },
+		{ GROUP(BMC("") BACKUP("")), FIRST("b"), true },
+		{ BMC("") "<primitive id='w'><instance_attributes id-ref='s'/></primitive>", "",
+		  true },
+	};
+
+	for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+		parse_cib("", rows[i].resources, rows[i].rest);
+		if (cib.device[0].edit_restarts != rows[i].restarts)
+			fail_msg("wrong for %s %s", rows[i].resources, rows[i].rest);
+	}
 }
 
 TEST(sbd_and_watchdog_fencing_need_quorum)
@@ -413,15 +471,102 @@ TEST(truncated_cib_is_rejected_and_an_empty_one_is_not)
 	is(cib.node_count, 0);
 }
 
-TEST(oversized_cib_is_rejected)
+TEST(rejection_quotes_nothing_from_the_cib)
 {
-	const size_t size = CLUSTERCONF_BYTES_MAX + 1;
-	char *text = calloc(1, size);
+	is(parse("<cib><nvpair name='password' value='a&s3cret'/></cib>"), -EINVAL);
+	assert_null(strstr(error, "s3cret"));
+	is(parse("<!DOCTYPE cib [<!ENTITY a 'b'>]><cib/>"), -EINVAL);
+}
 
-	assert_non_null(text);
-	is(cib_parse(text, size, &cib, error, sizeof(error)), -EINVAL);
-	has(error, "is larger than");
-	free(text);
+TEST(references_in_a_value_are_resolved)
+{
+	assert_string_equal(device_of(BMC(NVPAIR("ip", "a&amp;b&#65;&lt;")))->address, "a&bA<");
+}
+
+/* Read a file with this many devices and levels. Templates fill it up to `size` bytes, if that is more. */
+static int large_read(unsigned devices, unsigned levels, long size)
+{
+	FILE *file = tmpfile();
+	char path[32];
+	int rc;
+
+	assert_non_null(file);
+	(void)fputs("<cib><configuration><nodes><node id='1' uname='n1'/></nodes><resources>",
+		    file);
+	while (ftell(file) + 2000 < size)
+		(void)fprintf(file, "<template id='t%ld' description='%01000d'/>\n", ftell(file),
+			      0);
+	for (unsigned i = 0; i < devices; i++)
+		(void)fprintf(file, "<primitive id='f%u' class='stonith' type='fence_apc'/>", i);
+	(void)fputs("</resources><fencing-topology>", file);
+	for (unsigned i = 0; i < levels; i++)
+		(void)fprintf(file, "<fencing-level target='n%u' index='1' devices='f%u'/>",
+			      levels - i, i);
+	(void)fputs("</fencing-topology></configuration></cib>", file);
+	while (ftell(file) < size)
+		(void)fputc('\n', file);
+	is(fflush(file), 0);
+	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fileno(file));
+	cib_done(&cib);
+	rc = cib_read(path, &cib, error, sizeof(error));
+	is(fclose(file), 0);
+	return rc;
+}
+
+TEST(cib_may_have_64_mib)
+{
+	is(large_read(1, 1, 64 << 20), 0);
+	is(cib.device_count, 1);
+	is(cib.level[0].targets, N1);
+	is(large_read(1, 1, (64 << 20) + 1), -EFBIG);
+	is(cib.exceeds, CIB_LIMIT_BYTES);
+	has(error, "64 MiB");
+}
+
+TEST(cib_may_have_4096_devices_and_levels)
+{
+	is(large_read(4096, 4096, 0), 0);
+	assert_true(cib_device_is_used(&cib, cib_device_find(&cib, "f4095"), &cib.node[0]));
+	is(large_read(4097, 0, 0), -EFBIG);
+	has(error, "4096 fence devices");
+	is(large_read(1, 4097, 0), -EFBIG);
+	has(error, "4096 fencing levels");
+}
+
+/* Apply an edit of the device "f". Return the text of the result, which `cib` then holds too. */
+static const char *edited(bool meta, const char *name, const char *value)
+{
+	static char text[4096];
+	struct cib_editor *editor = cib_editor_new(&cib);
+	const int fd = memfd_create("cib", MFD_CLOEXEC);
+	char path[32];
+
+	(void)snprintf(path, sizeof(path), "/proc/self/fd/%d", fd);
+	is(cib_editor_apply(editor, (struct cib_edit){ "none", meta, name, value }), -ENOENT);
+	is(cib_editor_apply(editor, (struct cib_edit){ "f", meta, name, value }), 0);
+	is(cib_editor_write(editor, path), 0);
+	cib_editor_free(editor);
+	memset(text, 0, sizeof(text));
+	assert_true(read(fd, text, sizeof(text) - 1) > 0);
+	is(close(fd), 0);
+	is(parse(text), 0);
+	return text;
+}
+
+TEST(edit_adds_replaces_and_deletes_a_parameter_in_the_existing_set)
+{
+	parse_cib("", BMC(FOR_N1), "");
+	has(edited(false, "delay", "5"), "<nvpair id=\"s-delay\" name=\"delay\" value=\"5\"/>");
+	has(edited(false, "delay", "<&\""),
+	    "id=\"s-delay\" name=\"delay\" value=\"&lt;&amp;&quot;\"");
+	assert_null(strstr(edited(false, "delay", ""), "delay"));
+	is(cib.device[0].targets, N1);
+}
+
+TEST(edit_avoids_a_set_with_a_rule_and_an_id_that_is_taken)
+{
+	parse_cib("", PRIMITIVE("fence_apc", META("<rule id='f-meta_attributes'/>")), "");
+	has(edited(true, "a", "5"), "<nvpair id=\"f-meta_attributes-1-a\"");
 }
 
 #define ADDRESS(ip) \

@@ -42,10 +42,15 @@ TEST(pending_operation_is_found_after_another_one)
 
 static struct pacemaker_cluster cluster_of(const char *xml)
 {
-	static const struct cib cib = { .device_count = 1, .device = { { .id = "f1" } } };
+	static const char text[] =
+		"<cib><configuration><resources><primitive id='f1' class='stonith'/>"
+		"</resources></configuration></cib>";
+	static struct cib cib; /* large */
 	struct pacemaker_cluster cluster;
 
+	is(cib_parse(text, strlen(text), &cib, NULL, 0), 0);
 	is(pacemaker_cluster_read(xml, strlen(xml), &cib, &cluster), 0);
+	cib_done(&cib);
 	return cluster;
 }
 

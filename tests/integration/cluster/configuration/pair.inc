@@ -5,7 +5,7 @@
 # work on the file $RIG_ST/cib.xml, if a scenario has created it. Pacemaker's scheduler judges
 # each edit of that file. A script that does run Pacemaker sets $live_cib.
 # shellcheck source=tests/integration/cluster/cluster.sh
-. "$(dirname "$0")/../cluster.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
 # shellcheck source=tests/lib/rig/scheduler.sh
