@@ -14,6 +14,7 @@ static const struct {
 	{ "external/libvirt", AGENT_POWER_PLUGIN },
 	{ "external/sbd", AGENT_NEEDS_QUORUM_LOSS },
 	{ "external/vcenter", AGENT_POWER_PLUGIN },
+	{ "fence_aws_vpc_net", AGENT_CUTS_NETWORK },
 	{ "fence_brocade", AGENT_DISABLES_PORT },
 	{ "fence_cisco_mds", AGENT_DISABLES_PORT },
 	{ "fence_compute", AGENT_CANNOT_RACE },

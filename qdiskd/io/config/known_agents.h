@@ -37,6 +37,9 @@ enum agent_trait {
 	AGENT_ASKS_COROSYNC = 1 << 13,
 	/* method=cycle is its normal way to work, and no shortcut that skips the wait for "off". */
 	AGENT_CYCLES_BY_DESIGN = 1 << 14,
+	/* It cuts the node off from the network, although its metadata is that of a power agent. If it
+	 * is told to stop the node too, it does not wait until the node is off. */
+	AGENT_CUTS_NETWORK = 1 << 15,
 	/* It only cuts the node off from storage, in either of these ways. */
 	AGENT_FENCES_STORAGE = AGENT_USES_KEYS | AGENT_DISABLES_PORT,
 };

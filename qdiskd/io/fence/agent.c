@@ -96,9 +96,10 @@ enum fence_effect fence_agent_effect(struct fence_session *s, enum fence_source 
 	if (agent_has_trait(agent, AGENT_NO_EFFECT))
 		return FENCE_EFFECT_NONE;
 
-	/* The node keeps running if the agent needs unfencing, or with fence_azure_arm's
-	 * network_fencing. */
-	if (metadata->fabric_fencing || fence_agent_uses_keys(s, source, agent))
+	/* The node keeps running if the agent needs unfencing or only cuts the network, as
+	 * fence_azure_arm does with network_fencing. */
+	if (metadata->fabric_fencing || fence_agent_uses_keys(s, source, agent) ||
+	    agent_has_trait(agent, AGENT_CUTS_NETWORK))
 		return FENCE_EFFECT_STORAGE;
 	if (agent_args_get(args, "network_fencing network-fencing", value, sizeof(value)) &&
 	    !qd_text_is_one_of(value, strlen(value), "0 no off false"))

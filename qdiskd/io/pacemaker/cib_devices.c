@@ -97,6 +97,7 @@ static void device_read(struct cib *cib, const struct cib_primitive *p, struct c
 	cib_name_copy(device->id, xml_get(p->own, "id"), "?");
 	cib_name_copy(device->agent, type && is_agent(type) ? type : NULL, "?");
 	device->type_is_path = type && strchr(type, '/') && !is_agent(type);
+	device->isolates = agent_has_trait(device->agent, AGENT_CUTS_NETWORK);
 	parameters_read(p->own, device);
 	parameters_read(p->template, device);
 	device->edit_restarts = p->edit_restarts;

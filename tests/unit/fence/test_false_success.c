@@ -236,6 +236,19 @@ TEST(power_fencing_needs_a_power_device_for_each_node, agents_setup)
 	assert_false(powers_off("", BOTH_POWERED, qd_bit(3)));
 }
 
+/* The agent has the same metadata as fence_test. */
+TEST(removal_of_security_groups_is_not_power_fencing, agents_setup)
+{
+	assert_true(powers_off("", BOTH_POWERED, qd_bit(1)));
+	is(symlink("fence_test", in_dir("fence_aws_vpc_net")), 0);
+	is(symlink("fence_test.metadata", in_dir("fence_aws_vpc_net.metadata")), 0);
+	assert_true(fence_agent_metadata(session_for(1), FENCE_IN_CIB, "fence_aws_vpc_net")
+			    ->has_reboot);
+	is(fence_agent_effect(session_for(1), FENCE_IN_CONF, "fence_aws_vpc_net", ""),
+	   FENCE_EFFECT_STORAGE);
+	assert_false(powers_off("", BOTH_POWERED FOR("n2", "fence_aws_vpc_net"), qd_bit(1)));
+}
+
 TEST(power_fencing_excludes_any_fencing_that_may_leave_a_node_running, agents_setup)
 {
 	assert_true(powers_off("", BOTH_POWERED FOR("n2", "fence_heuristics_x"), qd_bit(1)));

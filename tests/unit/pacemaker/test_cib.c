@@ -161,6 +161,8 @@ TEST(switch_leaves_the_node_running_even_if_the_cib_does_not_say_so)
 	assert_false(cib_fencing_may_leave_running(&cib));
 	parse_cib("", BMC("") PRIMITIVE("fence_brocade", ""), "");
 	assert_true(cib_fencing_may_leave_running(&cib));
+	parse_cib("", PRIMITIVE("fence_aws_vpc_net", ""), "");
+	assert_true(cib_fencing_may_leave_running(&cib) && cib_fencing_may_only_isolate(&cib));
 }
 
 TEST(delay_is_recognized_unless_it_is_zero)
