@@ -108,7 +108,8 @@ programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check
 	qdisk-fence-helper qdisk-query-device qdisk-run-client qdisk-fencer-listener qdisk-setup-helper \
 	qdisk-limit qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
 scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib \
-	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
+	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report \
+	qdisk-hold-corosync
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -388,7 +389,7 @@ define installed_files
 	$(call put,644,heuristics/qdisk-common,$(heuristicsdir))
 	$(call put_text,755,heuristics/ocf-health,$(ocfdir)/qdisk/health)
 	$(call put_texts,644,$(wildcard qdiskd/packages/systemd/*.service qdiskd/packages/metrics/qdisk-metrics.*),$(unitdir))
-	$(call put_texts,644,qdiskd/packages/systemd/cman-compat.conf,$(unitdir)/corosync.service.d)
+	$(call put_texts,644,$(wildcard qdiskd/packages/systemd/*.conf),$(unitdir)/corosync.service.d)
 	$(call put,644,$(addprefix qdiskd/packages/metrics/,qdisk.rules.yml qdisk-board.json),$(datadir)/qdisk/metrics)
 	$(call put_texts,755,qdiskd/packages/events/mail,$(datadir)/qdisk/events)
 	$(call put,644,qdiskd/packages/ansible/qdisk.yml,$(datadir)/qdisk/ansible)

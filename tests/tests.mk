@@ -211,7 +211,7 @@ traces: $T/sim
 	$(Q)$T/sim --write-traces tests/sim/traces
 
 check_machines := $(patsubst %,tests/system/machines/%.sh, \
-	sbd cluster_conf boot managed_cluster changes other_tools ordinary_days proxmox)
+	sbd cluster_conf boot managed_cluster changes other_tools ordinary_days proxmox hold)
 
 # $(call on_debian,RELEASE): test the packages on freshly installed machines with systemd and this
 # Debian release. The first run takes ten minutes longer.

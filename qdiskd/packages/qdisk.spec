@@ -118,9 +118,12 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %dir %{_sysconfdir}/qdisk
 %dir %{_sysconfdir}/qdisk/events.d
 %dir %{_localstatedir}/lib/qdisk
+%ghost %{_localstatedir}/lib/qdisk/corosync-left
 %ghost %{_localstatedir}/lib/qdisk/disk
 %dir %{_localstatedir}/log/cluster
 %config(noreplace) %{_sysconfdir}/logrotate.d/qdisk
+%dir %{_unitdir}/corosync.service.d
+%{_unitdir}/corosync.service.d/qdisk-hold.conf
 %{_unitdir}/qdisk-metrics.service
 %{_unitdir}/qdisk-metrics.timer
 %{_unitdir}/qdisk-unfence.service
@@ -143,7 +146,6 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 
 %files pcs
 %{_unitdir}/corosync-qdevice*
-%dir %{_unitdir}/corosync.service.d
 %{_unitdir}/corosync.service.d/qdisk.conf
 %{_unitdir}/qdisk-pcs.service
 %{_sbindir}/qdisk-pcs
@@ -159,7 +161,6 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %{_mandir}/man3/libcman.3*
 
 %files -n cman-compat
-%dir %{_unitdir}/corosync.service.d
 %{_unitdir}/corosync.service.d/cman-compat.conf
 %{_sbindir}/ccs_config_validate
 %{_sbindir}/cman_tool

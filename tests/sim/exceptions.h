@@ -29,8 +29,6 @@
 	X(stalled_node)       \
 	X(lost_record)        \
 	X(unread_record)      \
-	X(two_majorities)     \
-	X(rebooted_member)    \
 	X(overdue_view)       \
 	X(stalled_corosync)   \
 	X(unseen_view)        \

@@ -214,6 +214,11 @@ void sim_totem_change(struct sim_world *w, bool clean);
 void sim_totem_form(struct sim_world *w, const struct sim_event *event);
 void sim_totem_install(struct sim_world *w, struct sim_node *n, uint32_t gen);
 void sim_totem_regather(struct sim_world *w, struct sim_node *n, uint32_t gen);
+/* Return how long corosync normally needs to replace a view whose member has ended, in microseconds. */
+uint64_t sim_view_lifetime(const struct sim_world *w, const struct sim_node *n);
+/* Return by how many microseconds qdisk-hold-corosync would delay a start now. */
+uint64_t sim_corosync_hold(const struct sim_world *w, const struct sim_node *n);
+/* Start corosync, at once or after that delay. */
 void sim_corosync_start(struct sim_world *w, struct sim_node *n);
 void sim_corosync_stop(struct sim_world *w, struct sim_node *n, bool clean);
 void sim_corosync_freeze(struct sim_world *w, struct sim_node *n);

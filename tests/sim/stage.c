@@ -12,6 +12,8 @@ struct sim_setup sim_stage_setup(uint32_t nodes)
 		.token_ms = 3000,
 		.consensus_ms = 3600,
 		.explicit_timings = true,
+		/* Most scenarios with a restart test the daemon's own rules, which the hold would hide. */
+		.no_hold = true,
 		.fencing = true,
 		.fence_ok_per_mille = 1000,
 		.fence_min_ms = 400,

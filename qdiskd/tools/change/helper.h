@@ -47,6 +47,12 @@ int helper_is_setting(char **args);
  */
 int helper_timeouts(char **args);
 
+/**
+ * FILE: print for how many milliseconds after its end the peers may count a corosync as a member, or 0
+ * if a new corosync need not wait for that; see qdisk-hold-corosync. Corosync need not be running.
+ */
+int helper_hold_time(char **args);
+
 /** FILE: succeed if qdiskd would accept the file. Prints the errors, or else the warnings. */
 int helper_check(char **args);
 
@@ -66,6 +72,9 @@ int helper_device_counted(char **args);
 
 /** Succeed if no node has a quorum device, and the cluster is quorate. */
 int helper_device_absent(char **args);
+
+/** Succeed if all nodes are members, and no smaller set of them is quorate without the quorum disk. */
+int helper_membership_complete(char **args);
 
 /* ---- Pacemaker's configuration (cib_questions.c) ----
  *

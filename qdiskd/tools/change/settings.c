@@ -4,6 +4,7 @@
  * this node would make of it; see helper.h.
  */
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -241,6 +242,24 @@ int helper_timeouts(char **args)
 		return findings_print(p); /* the timings are out of range */
 	printf("%u %u\n", p->params.device_timeout_ms, p->params.sync_timeout_ms);
 	return 0;
+}
+
+int helper_hold_time(char **args)
+{
+	static struct qd_cs_config cs; /* large */
+	FILE *in = file_open(args[0]);
+	uint64_t hold_ms;
+
+	file_require(in, quorum_file_nodelist(in, &cs));
+	totem_predict(in, &cs);
+	quorum_predict(in, &cs);
+	hold_ms = (uint64_t)cs.token_ms + cs.consensus_ms + cs.device_sync_timeout_ms;
+
+	/* In a pair of equal nodes, a restarted node is quorate alone only if the vote guard allows it. */
+	if (cs.node_count < 2 || (cs.node_count == 2 && cs.node[0].votes == cs.node[1].votes))
+		hold_ms = 0;
+	printf("%" PRIu64 "\n", strcmp(cs.model, "qdisk") == 0 ? hold_ms : 0);
+	return file_done(in, 0);
 }
 
 static bool config_has_heuristic(const struct qd_config *config, const struct qd_heuristic *h)

@@ -125,3 +125,23 @@ int helper_device_absent(char **args)
 	}
 	return 0;
 }
+
+int helper_membership_complete(char **args)
+{
+	const struct qd_cs_config *config = config_query();
+	uint32_t votes = 0, fewest = UINT32_MAX;
+
+	(void)args;
+	for (uint32_t i = 0; i < config->node_count; i++) {
+		const struct votequorum_info info = node_query(config->node[i].node_id);
+
+		if (info.node_state == 0)
+			helper_fail("node %s is not a member", config->node[i].name);
+		votes += info.node_votes;
+		if (info.node_votes < fewest)
+			fewest = info.node_votes;
+	}
+	if (votes == 0 || votes - fewest >= node_query(config->node_id).quorum)
+		helper_fail("some of the nodes can be quorate without the quorum disk");
+	return 0;
+}

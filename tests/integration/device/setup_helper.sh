@@ -1,11 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# Tests the commands of qdisk-setup-helper that use the quorum disk or the CIB, and how mkqdisk
+# Tests the commands of qdisk-setup-helper that use the quorum disk, the CIB or corosync.conf, and how mkqdisk
 # reports a disk that fails. Needs root and loop devices; the failing disk needs /dev/fuse.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 6
+plan 7
 
 # helper STATUS ARG...: run the helper, and check its exit status.
 helper() { run "$BUILD/qdisk-setup-helper" "${@:2}" && want_rc "$1"; }
@@ -50,6 +50,23 @@ forged_entries() {
 		delays_listed 1 'a|b' 5 && delays_listed 1 "a'b" 5
 }
 check value_in_the_cib_cannot_forge_an_entry_of_a_list forged_entries
+
+# ---- The wait before a start of corosync ----
+
+# hold_time_is MS MODEL VOTES...: check the time for a cluster whose nodes have these votes.
+hold_time_is() {
+	{
+		printf 'totem {\ntoken: 2000\n}\nquorum {\ndevice {\nmodel: %s\nsync_timeout: 500\n}\n}\nnodelist {\n' "$2"
+		printf 'node {\nquorum_votes: %s\n}\n' "${@:3}"
+		echo '}'
+	} > "$tmp/corosync.conf"
+	helper 0 hold-time "$tmp/corosync.conf" && want_stdout "$1"$'\n'
+}
+hold_times() {
+	hold_time_is 6330 qdisk 1 1 1 && hold_time_is 7760 qdisk 1 1 1 1 && hold_time_is 4900 qdisk 3 1 &&
+		hold_time_is 0 qdisk 1 1 && hold_time_is 0 qdisk 1 && hold_time_is 0 net 1 1 1
+}
+check corosync_is_held_only_with_the_disk_and_not_in_an_equal_pair hold_times
 
 # ---- A disk that fails ----
 

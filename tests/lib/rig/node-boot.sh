@@ -6,11 +6,11 @@
 set -u
 D=$RIG_ST/$(hostname)
 [ ! -s "$D/boot-delay" ] || sleep "$(cat "$D/boot-delay")"
-"$RIG_DIR/node-service.sh" corosync corosync -f &
+"$RIG_DIR/node-service.sh" corosync "$RIG_DIR/node-corosync.sh" &
 i=0
 until corosync-cfgtool -s > /dev/null 2>&1; do
 	i=$((i + 1))
-	[ $i -lt 200 ] || exit 1
+	[ $i -lt 600 ] || exit 1
 	sleep 0.1
 done
 for service in $(cat "$D/services" 2> /dev/null || echo qdiskd); do

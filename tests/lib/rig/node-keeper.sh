@@ -37,7 +37,7 @@ keep() {
 }
 
 while :; do
-	keep corosync corosync -f
+	keep corosync "$RIG_DIR/node-corosync.sh"
 	keep qdiskd "$RIG_BUILD/qdiskd" -f -d -c /etc/cluster/cluster.conf
 	nap 0.1
 done

@@ -20,6 +20,10 @@ rc=$?
 # A daemon whose I/O hangs may exit long after its successor has started. In that case the files
 # belong to the successor and must be left alone.
 [ "$(cat "/run/rig-$name.pid")" = $pid ] || exit 0
+if [ "$name" = corosync ]; then
+	[ $rc = 0 ] && result=success || result=signal
+	SERVICE_RESULT=$result "$RIG_BUILD/qdisk-hold-corosync" ended >> "$D/$name.out"
+fi
 # The exit status comes last, because a test may start the next daemon as soon as it appears.
 rm -f "/run/rig-$name.pid"
 echo $rc > "$D/$name.exit"

@@ -34,7 +34,7 @@ corosync_start() {
 	local n
 	for n; do
 		mark "n$n corosync start"
-		service_start corosync "$n" corosync -f || return 1
+		service_start corosync "$n" "$RIG_DIR/node-corosync.sh" || return 1
 	done
 	for n; do await 45 node_exec "$n" sh -c 'corosync-cfgtool -s > /dev/null 2>&1' || return 1; done
 }

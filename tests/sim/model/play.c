@@ -329,6 +329,7 @@ const char *model_play(struct sim_world *w, const struct model_script *script, u
 {
 	static char failure[160];
 	struct sim_setup setup = { .seed = seed,
+				   .no_hold = true,
 				   .nodes = MODEL_NODES,
 				   .kind = SIM_KINDS,
 				   .timings = { 200, 8, 2, 2, 3 },
