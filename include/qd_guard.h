@@ -16,7 +16,8 @@
  *   4. Release. The mark is cleared when corosync provably no longer counts the vote.
  *   5. Expire. Peers ignore a mark whose block has not changed for vote_expiry_wait. If corosync
  *      may still count the vote shortly before that, the guard has it killed. Rule 6 has the only
- *      exception.
+ *      exception. A stalled node cannot meet that deadline, so a peer that can fence it keeps
+ *      its mark instead; see qd_guard_keep_marks().
  *
  * The check covers every slot on the disk, and not only those of the configured nodes, because this
  * node may have missed the addition of another one.
@@ -163,6 +164,8 @@ struct qd_guard {
 			inherited; /* the previous daemon's qd_guard_memory(), until it is applied */
 	} outage;
 
+	qd_mask keeps;	    /* see qd_guard_keep_marks() */
+	qd_mask kept;	    /* the peers whose marks were not allowed to expire at the last read */
 	qd_mask disk_slots; /* the slots on the disk; 0 until a read has covered all of them */
 	struct qd_guard_vote vote; /* the last vote that was passed on */
 	/* Since when a cast that corosync executed late has been in flight; 0 if none is. */
@@ -218,6 +221,12 @@ void qd_guard_observe_corosync(struct qd_guard *guard, const struct qd_params *p
  */
 bool qd_guard_needs_all_slots(const struct qd_guard *guard, const struct qd_params *params,
 			      uint64_t now_ms);
+
+/**
+ * Name the peers whose marks the following reads must not find expired. Such a mark ends only with a new
+ * block or with fencing. A mark that has already expired stays so. Any set is safe; initially it is empty.
+ */
+void qd_guard_keep_marks(struct qd_guard *guard, qd_mask nodes);
 
 /**
  * Process a successful read. The read must not have begun while a write to this node's slot was in
@@ -367,8 +376,8 @@ bool qd_guard_mark_conflicts(const struct qd_guard *guard, const struct qd_param
 qd_mask qd_guard_conflicting_nodes(const struct qd_guard *guard, const struct qd_params *params);
 
 /**
- * Return the time at which the peer's mark expires, unless its slot changes. For an unreadable slot,
- * this is the time by which any mark that it may hide has expired.
+ * Return the time at which the peer's mark expires, unless its slot changes or the mark is kept. For an
+ * unreadable slot, this is the time by which any mark that it may hide has expired.
  */
 uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *guard, const struct qd_params *params,
 				 uint32_t id);

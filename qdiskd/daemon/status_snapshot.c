@@ -244,11 +244,11 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 	if (m->fence_op == QD_FENCE_OP_UNDEFINED)
 		return false;
 
-	/* The master fences evicted and lost peers, and a bidder those that may be in outage mode. */
+	/* The master fences evicted and lost peers, and a bidder those that may be quorate. */
 	if ((qd_peer_evicted(m) || qd_has(state->fence_first.nodes, id)) &&
 	    state->role == QD_STATE_MASTER)
 		return true;
-	return qd_has(d->snapshot.outage.blockers, id);
+	return qd_has(d->snapshot.outage.blockers, id) || qd_mark_awaits_fencing(state, id);
 }
 
 /*

@@ -11,12 +11,12 @@
 
 /* What can happen to a node. A configuration gives each node some of these features. */
 mtype = { arbitrary, contends, vetoes, slow_writes, slow_reads, bad_slots, sync_phase, messages, stalls, ages, no_clock, leases, is_fenced,
-	  daemon_restarts, corosync_restarts, shared_member, quorum_drops, fresh_disk, late_writes };
+	  daemon_restarts, corosync_restarts, shared_member, quorum_drops, fresh_disk, late_writes, hangs, keeps_marks, may_keep_marks };
 mtype = { no_progress, announce, mark_covers_old_views, check, unreadable_conflicts, unreadable_renews,
 	  unreadable_lease, check_again,
 	  alone_holds, alone_needs_own_mark, stamp_revokes, veto_revokes,
 	  release_after_sync, release_after_delivery,
-	  grant_ends, kill_on_expiry, expiry_wait, lease_wait,
+	  grant_ends, kill_on_expiry, expiry_wait, lease_wait, mark_is_kept, expiry_is_final,
 	  stamp_shortens, inherit_mark, kill_on_stale_cast, fencing_ends, quorum_mismatch,
 	  restart_wait, restarted_self, restarted_member, conclusive_block, writes_in_order,
 	  fenced_slot_readable, restart_in_time, quorum_written_in_time, old_views_end };
@@ -60,6 +60,7 @@ typedef Guard {
 	byte grant_left, mark_left, cast_left;
 	bit answered, cast;	/* the last vote was made in this membership; it was a cast */
 	bit interrupted, waited; /* the last sync phase did not end; this one has lasted a tick */
+	bit keeps;		/* the peers can be power-fenced, so their marks do not expire */
 	bit same_corosync;	/* the previous daemon's block shows that corosync kept running */
 	byte young, met;	/* ticks for which a restart is recent; peers met since then */
 	Peer peer[3]
@@ -84,7 +85,7 @@ byte unseen[3] = ALL;		/* the nodes that have not read the newest block in a slo
 byte same_bytes[3];		/* the nodes that have found its present bytes unreadable */
 byte i, wish, choice, todo;	/* the current event: its node, its inputs, and the nodes affected */
 bit veto, a_has_voted;
-hidden byte j, k, verdict, blockers, barred, may_cast;
+hidden byte j, k, verdict, blockers, barred, may_cast, kept;
 hidden Block blank;
 #define g		guards[i]
 #define cs		corosyncs[i]
@@ -162,6 +163,7 @@ inline observe_read() {
 	     g.same_corosync = g.same_corosync && !io.slot[i].restarted);
 	when(!g.inherited, g.inherited = 1; g.same_corosync = g.same_corosync && !(io.unreadable & me));
 	each(k) {
+		kept = g.keeps && (marked(k) || BROKEN(expiry_is_final)) && !BROKEN(mark_is_kept);
 		g.peer[k].readable = k != i && !(io.unreadable & node(k));
 		when(g.peer[k].readable, g.peer[k].unreadable_wait = 0);
 		if
@@ -169,14 +171,14 @@ inline observe_read() {
 		:: !g.peer[k].readable && io.changed & node(k) -> /* it may hide a mark with a lease */
 			g.peer[k].expired = 0;
 			g.peer[k].unreadable_wait = has(k, ages) * (WAIT_TICKS + LEASE_TICKS * !BROKEN(unreadable_lease))
-		:: !g.peer[k].readable -> g.peer[k].expired = (io.overdue & node(k)) != 0
+		:: !g.peer[k].readable -> g.peer[k].expired = io.overdue & node(k) && !kept
 		:: io.changed & node(k) ->
 			copy(g.peer[k].block, io.slot[k]);
 			g.peer[k].fenced = g.peer[k].fenced && BROKEN(fencing_ends); g.peer[k].expired = 0;
 			g.peer[k].wait = (io.slot[k].mark == NO_MARK || !has(k, ages) -> 0 :
 				WAIT_TICKS - 2 * BROKEN(expiry_wait) + io.slot[k].lease * LEASE_TICKS * !BROKEN(lease_wait))
 		:: else -> /* Rule 5, expire: the read must have begun after the wait. */
-			g.peer[k].expired = g.peer[k].block.mark != NO_MARK && io.overdue & node(k)
+			g.peer[k].expired = g.peer[k].block.mark != NO_MARK && io.overdue & node(k) && !kept
 		fi
 	}
 	when(!g.grant_left && !BROKEN(check_again), revoke());
@@ -259,6 +261,7 @@ inline daemon_starts() {
 	g.counted = 0; g.mark_left = MARK_TICKS; g.young = WAIT_TICKS; g.same_corosync = (disk[i].ring & me) != 0;
 	g.write_grant = 0; g.write_mark = 0; g.recorded_quorum = 0; g.completed = 0; g.inherited = 0;
 	g.grant_left = 0; g.answered = 0; g.cast = 0; g.interrupted = 0; g.waited = 0; g.met = 0;
+	g.keeps = has(i, keeps_marks);
 	each(k) {
 		copy(g.peer[k].block, blank); unseen[k] = unseen[k] | me; same_bytes[k] = same_bytes[k] & ~me;
 		g.peer[k].wait = 0; g.peer[k].unreadable_wait = 0;
@@ -440,7 +443,9 @@ end:	do
 		:: d_step { (!io.on || (idle && has(i, daemon_restarts) && !cs.stalled)) &&
 			    (g.mark_left >= MARK_TICKS || g.counted == NO_MARK || !io.on || BROKEN(restart_in_time)) ->
 			daemon_starts() }
-		:: d_step { io.on && has(i, is_fenced) -> corosync_exits(); io_ends(); io.on = 0;
+		:: d_step { idle && has(i, hangs) -> io.on = 0; CODE(daemon_hangs()) }
+		:: d_step { io.on && has(i, may_keep_marks) -> g.keeps = !g.keeps }
+		:: d_step { (io.on || cs.up) && has(i, is_fenced) -> corosync_exits(); io_ends(); io.on = 0;
 			j = i; i = i == 0; g.peer[j].fenced = 1; g.met = g.met | node(j); try_grant();
 			CODE(fenced()) }
 

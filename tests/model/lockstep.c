@@ -55,11 +55,11 @@ struct node {
 
 #define NODE_BYTES offsetof(struct node, guard.peer[NODES])
 
-static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_corosync_exits(void),
-	lockstep_new_ring(int index), lockstep_poll(void), lockstep_stamp(bool wanted),
-	lockstep_write_ends(void), lockstep_late_write_lands(void), lockstep_read_begins(void),
-	lockstep_read_ends(void), lockstep_fenced(void), lockstep_tick(void),
-	lockstep_observe(void), lockstep_decide(void);
+static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_daemon_hangs(void),
+	lockstep_corosync_exits(void), lockstep_new_ring(int index), lockstep_poll(void),
+	lockstep_stamp(bool wanted), lockstep_write_ends(void), lockstep_late_write_lands(void),
+	lockstep_read_begins(void), lockstep_read_ends(void), lockstep_fenced(void),
+	lockstep_tick(void), lockstep_observe(void), lockstep_decide(void);
 
 #include "features.inc"
 #include "verifier.h"
@@ -231,6 +231,11 @@ static void lockstep_daemon_starts(void)
 	form_of_no_fencing_at_start();
 }
 
+static void lockstep_daemon_hangs(void)
+{
+	TRACE("hangs, and meets no further deadline");
+}
+
 static void lockstep_corosync_exits(void)
 {
 	TRACE("loses its corosync");
@@ -390,6 +395,7 @@ static void lockstep_read_ends(void)
 		NODE.evidence = evidence_draw(now.ios[now.i].unreadable);
 	form_of_evidence(slots);
 	form_of_timings(&local);
+	qd_guard_keep_marks(GUARD, SPEC.keeps ? PARAMS->nodes & ~qd_bit(PARAMS->node_id) : 0);
 	lemma_partial_read(slots);
 	qd_guard_observe_read(GUARD, &local, slots, form_of_read_extent(), NODE.read_start_ms,
 			      NODE.now_ms);

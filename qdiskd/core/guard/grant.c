@@ -207,6 +207,7 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 		slot_inherit(g, own);
 	if (disk_slots)
 		g->disk_slots = disk_slots;
+	guard_marks_keep(g, p);
 	for_each_node (id, (p->nodes | disk_slots) & ~qd_bit(p->node_id))
 		guard_peer_read(&g->peer[id - 1], &slots[id - 1], start_ms, now_ms);
 

@@ -36,6 +36,9 @@ void guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uin
 /** Return true if, as of the last read, the peer's corosync may be counting the vote. */
 bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint32_t id);
 
+/** Determine which marks do not expire in a read. Call this before the peers are updated from it. */
+void guard_marks_keep(struct qd_guard *g, const struct qd_params *p);
+
 /** Determine whether the cluster uses this disk, from the peers as they were last read. */
 void guard_disk_use_update(struct qd_guard *g, const struct qd_params *p);
 

@@ -124,9 +124,25 @@ bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint
 		return false;
 	if (!(peer->flags & QD_EXT_VOTING) && !may_hide_mark(g, p, id))
 		return false;
+	if (qd_has(g->kept, id))
+		return true;
 
 	/* Only a read that began after the expiry proves that the mark was not renewed. */
 	return peer->read_ms < qd_guard_mark_expiry_ms(g, p, id);
+}
+
+void qd_guard_keep_marks(struct qd_guard *g, qd_mask nodes)
+{
+	g->keeps = nodes;
+}
+
+void guard_marks_keep(struct qd_guard *g, const struct qd_params *p)
+{
+	qd_mask kept = 0;
+
+	for_each_node (id, g->keeps)
+		kept |= guard_peer_marked(g, p, id) ? qd_bit(id) : 0;
+	g->kept = kept;
 }
 
 bool qd_guard_mark_conflicts(const struct qd_guard *g, const struct qd_params *p, uint32_t id)

@@ -116,7 +116,7 @@ void masters_find(struct qd_state *s, struct qd_actions *out)
 static void quorate_set_update(struct qd_state *s)
 {
 	s->elect.quorate_set = s->cs.members & qd_bit(s->params.node_id);
-	if (s->turn.over)
+	if (s->turn.over || kept_mark_bars_followers(s))
 		return;
 	for_each_node (id, peers(s) & s->cs.members) {
 		const struct qd_block *b = &peer_of(s, id)->block;
@@ -480,6 +480,10 @@ static void bid_held_log(const struct qd_state *s, uint32_t id, uint64_t now_ms,
 		return;
 	if (peer_may_be_fencing_us(s, id)) {
 		logmsg_add(out, QD_LOGMSG_BID_AWAITS_REQUEST, id, 0, 0);
+		return;
+	}
+	if (qd_has(s->guard.kept, id) && qd_guard_mark_conflicts(&s->guard, &s->params, id)) {
+		logmsg_add(out, QD_LOGMSG_BID_HELD, id, 0, /* kept */ 1);
 		return;
 	}
 	if (qd_guard_mark_conflicts(&s->guard, &s->params, id))

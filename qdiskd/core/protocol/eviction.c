@@ -205,7 +205,7 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		struct qd_peer *m = peer_mut(s, id);
 
 		if (peer_is_untroubled(m) && !s->elect.bid_held &&
-		    !qd_has(s->fence_first.nodes, id))
+		    !qd_has(s->fence_first.nodes, id) && !qd_mark_awaits_fencing(s, id))
 			continue;
 		kill_step(s, id, out);
 		if (may_evict(s))

@@ -22,9 +22,11 @@ void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_ac
 		out->want_immediate_cycle = true;
 		logmsg_add(out, QD_LOGMSG_MARK_CLEARED, s->params.node_id, 0, 0);
 	}
-	if (in->event == QD_INPUT_CYCLE && in->read == QD_IO_OK)
+	if (in->event == QD_INPUT_CYCLE && in->read == QD_IO_OK) {
+		qd_guard_keep_marks(&s->guard, marks_to_keep(s, in));
 		qd_guard_observe_read(&s->guard, &s->params, in->slots, in->disk_slots,
 				      in->cycle_start_ms, in->now_ms);
+	}
 	if (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK)
 		qd_guard_observe_write(&s->guard);
 }

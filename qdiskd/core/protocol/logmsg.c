@@ -40,6 +40,10 @@ static const char *logmsg_template(const struct qd_logmsg *msg)
 		       "have taken over; this node will rejoin when the slot is readable";
 	if (msg->id == QD_LOGMSG_BID_RESCINDED && !msg->a)
 		return "withdrawing the bid for master";
+	if (msg->id == QD_LOGMSG_BID_HELD && msg->b)
+		return "cannot become master until node %N gives up its vote or is fenced: that vote "
+		       "may still count in another partition. If you have verified that the node "
+		       "is powered off, run 'qdisk-tool fence-ack %N'";
 	if (msg->id == QD_LOGMSG_BID_HELD && !msg->a)
 		return "cannot become master until the slot of node %N is readable or that node "
 		       "is fenced: its vote may still count in another partition. If you have "

@@ -154,6 +154,7 @@ TEST(log_messages_about_waiting_name_the_remedy)
 	has(line(QD_LOGMSG_FENCE_FAILED, 3, 1000, 0), "qdisk-tool fence-ack 3");
 	has(line(QD_LOGMSG_BID_HELD, 3, 12000, 0), "waiting up to 12000 ms");
 	has(text, "qdisk-tool fence-ack 3");
+	has(line(QD_LOGMSG_BID_HELD, 3, 0, 1), "until node 3 gives up its vote or is fenced");
 	has(line(QD_LOGMSG_BID_HELD, 3, 0, 0), "until the slot of node 3 is readable");
 }
 

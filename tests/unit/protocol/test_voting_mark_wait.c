@@ -7,6 +7,7 @@
 static void alone(void)
 {
 	follower();
+	m.s.params.fencing = false; /* see test_kept_mark.c */
 	set_membership(2, qd_bit(2));
 }
 

@@ -71,20 +71,16 @@ logged_command_resolves_failed_fencing() {
 
 # The master dies while it is the sole survivor. The other node boots and cannot know that the
 # master is dead.
-waiting_startup_logs_its_maximum_wait() {
-	local ms last back
+waiting_startup_logs_what_it_waits_for() {
+	local last back
 	last=$(a_master)
 	back=$(others "$last")
 	node_power_cut "$back"
 	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) agree "$last"
 	node_power_cut "$last"
 	cluster_join "$back"
-	await $((3 * RIG_MASTER_S)) log_contains "$back" "ms to become master"
-	ms=$(sed -n "s/.*waiting up to \([0-9]*\) ms to become master: node n$last .*/\1/p" "$RIG_ST/n$back/qdiskd.out" | tail -n 1)
-	diag "$ms ms"
-	[ "$ms" -gt 0 ]
-	[ "$ms" -le $((CONF_VOTE_EXPIRY_MS + 45000)) ]
-	await $((3 * RIG_VOTE_EXPIRY_S)) typed "$back" "ms to become master"
+	await $((3 * RIG_MASTER_S)) log_contains "$back" "until node n$last gives up its vote or is fenced"
+	await $((3 * RIG_VOTE_EXPIRY_S)) typed "$back" "gives up its vote or is fenced"
 	await $((3 * RIG_MASTER_S)) status_is "$back" .corosync.quorate true
 	cluster_restore
 }
@@ -210,6 +206,6 @@ scenario maintenance_fails_unless_every_member_confirms
 scenario failed_node_is_reported_until_the_window_ends
 scenario link_that_is_down_is_reported
 scenario logged_command_resolves_failed_fencing
-scenario waiting_startup_logs_its_maximum_wait
+scenario waiting_startup_logs_what_it_waits_for
 scenario lost_disk_is_replaced_by_following_the_log
 tap_done

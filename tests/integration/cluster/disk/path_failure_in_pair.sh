@@ -23,10 +23,9 @@ master_whose_path_hangs_is_fenced_and_peer_stays_quorate() {
 }
 
 # The winner of a network partition loses the disk, and fencing fails. The winner withdraws its
-# vote, but the loser cannot know that. Before taking over, the loser must therefore wait for
-# vote_expiry_wait after the winner's last heartbeat.
-loser_takes_over_after_vote_expiry_wait_when_winner_loses_disk() {
-	local cut winner loser took
+# vote, but the loser cannot tell it from a paused node, and so takes over only when it has fenced it.
+loser_takes_over_only_after_fencing_when_winner_loses_disk() {
+	local cut winner loser
 	winner=$(a_master)
 	loser=$(others "$winner")
 	rig_split 1 2
@@ -37,20 +36,19 @@ loser_takes_over_after_vote_expiry_wait_when_winner_loses_disk() {
 	lun_path "$winner" hang
 	await 9 node_blocked "$winner" "$winner"
 	diag "the winner blocked $(ms_between "$cut" "$(sample_first "$winner" "$cut" 0)") ms after the fault, law $CONF_DEVICE_TIMEOUT_MS ms"
-	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree "$loser"
-	took=$(ms_between "$cut" "$(sample_first "$loser" "$cut" 1 "$loser")")
-	diag "the other was quorate $took ms after the fault, vote_expiry_wait is $CONF_VOTE_EXPIRY_MS ms"
-	[ "$took" -ge $((CONF_VOTE_EXPIRY_MS - 2 * CONF_INTERVAL_MS)) ]
-	[ -z "$(node_deaths "$winner" "$since")" ]
+	await $((3 * RIG_MASTER_S)) log_contains "$loser" "fence node n$winner failed"
+	steadily $((CONF_VOTE_EXPIRY_MS / 1000 + 1)) node_blocked "$loser" "$loser"
+	rm "$RIG_ST/power-broken"
+	await 120 agree "$loser"
+	node_died "$winner" "$since" power
 	lun_path "$winner" ok
-	await 9 node_died "$winner" "$since" reboot
 	rig_heal
-	cluster_restore_unfenced "$winner"
+	cluster_restore
 	never_lost_quorum "$loser" "$cut"
 }
 
 cluster_start 2 lun=faulty votes=1 heuristics='<heuristic program="true"/>'
 scenario cluster_starts
 scenario master_whose_path_hangs_is_fenced_and_peer_stays_quorate
-scenario loser_takes_over_after_vote_expiry_wait_when_winner_loses_disk
+scenario loser_takes_over_only_after_fencing_when_winner_loses_disk
 tap_done
