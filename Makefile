@@ -275,6 +275,7 @@ define bench_commands
 	$(Q)$(build) $(helpers)
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/commands.sh
 endef
+bench_cib = $(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/cib.sh tests/bench/report.md
 define bench_cycle
 	$(Q)$(build) $(helpers) $T/sim
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/cycle.sh
@@ -455,6 +456,7 @@ help:
 	@echo '                  BENCH=quick compares only failovers, in fifteen minutes'
 	@echo '                  BENCH=cycle measures the cost of a cycle'
 	@echo '                  BENCH=commands measures the CPU time of the commands'
+	@echo '                  BENCH=cib measures the cost of a large CIB'
 	@echo
 	@echo 'Test (see tests/README):'
 	@echo '  check           install missing packages and run the main tests; five minutes'

@@ -285,7 +285,7 @@ part() {
 
 failovers_text=$(part failovers "$FAILOVERS" "/^$COST_HEADING/q; p")
 cost_text=$(part cost cost "/^$COST_HEADING/,/^## / { /^## Why/!p }")
-commands_text=$([ ! -e "$to/report.md" ] || sed -n '/^## The CPU time of the commands/,$p' "$to/report.md")
+appended_text=$([ ! -e "$to/report.md" ] || sed -n '/^## A large CIB/,$p' "$to/report.md")
 
 cat > "$to/report.md" << END
 $failovers_text
@@ -306,5 +306,5 @@ depends on a race within Pacemaker, so the rounds of one configuration differ by
 qdiskd therefore leaves the request to the controller if corosync has already dropped the node and the
 partition has quorum.
 END
-[ -z "$commands_text" ] || printf '\n%s\n' "$commands_text" >> "$to/report.md"
+[ -z "$appended_text" ] || printf '\n%s\n' "$appended_text" >> "$to/report.md"
 echo "$to/report.md is written; copy its first block into man/qdisk-overview.7 and its second into README"
