@@ -356,6 +356,16 @@ void qd_engine_corosync_changed(struct qd_engine *engine);
 void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
 		      enum qd_fence_result result, bool first_hand);
 
+/** Report an administrator's confirmation that this incarnation of a node is down. It counts as a
+ * first-hand success, whether or not the node's fence device is trusted. */
+void qd_engine_confirmed(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation);
+
+/** Pass a report of Pacemaker to qd_hear_of_fencing(). This calls no operation. */
+void qd_engine_heard(struct qd_engine *engine, const struct qd_fence_news *news);
+
+/** Change the trust in a peer's fence device with qd_distrust(). This calls no operation. */
+void qd_engine_distrust(struct qd_engine *engine, uint32_t node_id, bool distrusted);
+
 /**
  * Submit a request to fence a node. The caller must have checked that the user is authorized. The
  * request is ignored unless qd_fence_check() returns QD_FENCE_STATUS_ALLOWED.

@@ -45,7 +45,7 @@ enum {
 /** The reason codes of three other events, whose normal case has the code 0. Stored on the disk. */
 enum {
 	QD_DEAD_PATH_TIMEOUT = 1,   /* "node-dead": the node was alive, but wrote no heartbeats */
-	QD_FENCED_FABRIC = 1,	    /* "node-fenced": the node is not known to be powered off */
+	QD_FENCED_FABRIC = 1,	    /* "node-fenced", "pacemaker-fenced": it may still have power */
 	QD_HEURISTIC_TIMED_OUT = 1, /* "heuristic-down": the last run exceeded its timeout */
 	QD_COROSYNC_STALLED = 1, /* "corosync-lost": corosync is connected, but does not respond */
 };
@@ -58,10 +58,12 @@ struct qd_event_detail {
 	 * An enum qd_fence_reason for "fencing-decided". Otherwise one of the codes above, or 0. */
 	uint8_t reason;
 	/* For "heuristic-up" and "heuristic-down": the position of the heuristic's command in
-	 * the text, in bytes. The range may extend past the end of a truncated text. */
+	 * the text, in bytes; for "false-success", that of the fence devices' names. The range may
+	 * extend past the end of a truncated text. */
 	uint8_t command_offset, command_length;
 	/* How long the condition had lasted, for "node-dead" (since the node's last heartbeat),
-	 * "stalled", "disk-hangs", "disk-errors" and overdue heartbeats. Otherwise 0. */
+	 * "stalled", "disk-hangs", "disk-errors" and overdue heartbeats. For "pacemaker-fenced",
+	 * about how long the operation took. Otherwise, or if that is unknown, 0. */
 	uint32_t age_ms;
 };
 

@@ -2,7 +2,7 @@
 /*
  * The cycle history: a record of what a node observed in each of its most recent cycles. It follows
  * the status block in the node's slot, so that 'qdisk-tool why -v' can show afterwards why the node
- * was fenced. No protocol decision depends on it.
+ * was fenced. The protocol uses only the record of a self-fencing, as evidence of a false success.
  *
  * The history occupies 3584 bytes at offset 512 of the slot: a header and 55 records, 64 bytes
  * each. The first 47 records are a circular buffer of the latest cycles. The other 8 preserve the
@@ -95,6 +95,14 @@ void qd_history_put(uint8_t *history, const struct qd_history_record *record);
  * number.
  */
 qd_mask qd_history_overlaps(uint32_t cycle);
+
+/**
+ * Return true if one of the current daemon's records is that of a self-fencing. This is cheap enough
+ * for every read.
+ *
+ * @param bytes  the QD_HISTORY_BYTES bytes read from offset QD_HISTORY_OFFSET of a node's slot
+ */
+bool qd_history_has_self_fence(const uint8_t *bytes);
 
 /** A decoded history. Both arrays hold only records with a valid CRC, oldest first. */
 struct qd_history {

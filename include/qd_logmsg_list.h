@@ -174,9 +174,16 @@ LOGMSG(FENCE_LEFT, WARNING, NULL,
        "node %N is not fenced by this node, because Pacemaker is not running here; that is left to "
        "a node on which it runs")
 /* The node has written a heartbeat after its fencing succeeded. */
-LOGMSG(FENCE_FALSE_SUCCESS, ALERT, NULL,
-       "node %N is still writing heartbeats although it was reported as fenced; fencing it "
-       "again. Check its fence device")
+LOGMSG(FENCE_FALSE_SUCCESS, ALERT, "false-success",
+       "false success: node %N kept running after it was reported as fenced")
+LOGMSG(FENCE_UNPROVEN, ERR, "fencing-failed",
+       "fence node %N unproven: its fence device has reported a false success before. If you have "
+       "verified that the node is powered off, run 'qdisk-tool fence-ack %N'")
+LOGMSG(FENCE_WITNESSED, WARNING, "node-fenced",
+       "node %N has stopped writing heartbeats, and now counts as fenced")
+LOGMSG(FENCE_TRUSTED, NOTICE, NULL,
+       "node %N stopped writing heartbeats while it was being fenced, so its fence device is "
+       "trusted again")
 LOGMSG(FENCE_DROPPED, NOTICE, NULL,
        "node %N has returned, so qdiskd stops trying to fence it; a request that has already "
        "been sent may still take effect")

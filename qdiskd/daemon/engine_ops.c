@@ -21,6 +21,7 @@
 #include "disk_io.h"
 #include "events.h"
 #include "exit_status.h"
+#include "fence_trust.h"
 #include "fencing.h"
 #include "heuristics.h"
 #include "instance_lock.h"
@@ -156,12 +157,15 @@ static void op_log_message(void *ctx, const struct qd_logmsg *msg)
 	uint32_t node = events_node(ctx, msg);
 	struct daemon *d = ctx;
 	bool hidden = fence_log_limit_hides(&d->fencing.log_limit, msg, daemon_now_ms() / 1000);
+	struct qd_event_detail detail = events_detail(msg);
 	char text[EVENT_TEXT_LEN];
 
 	(void)qd_logmsg_format(msg, &d->cs_config, text, sizeof(text));
+	if (msg->id == QD_LOGMSG_FENCE_FALSE_SUCCESS)
+		detail = fence_trust_name_devices(&d->fence_trust, node, text, sizeof(text));
 	/* A suppressed message is not an event, or it would flood the event log and the hooks. */
 	events_report(ctx, hidden ? LOG_DEBUG : qd_logmsg_level(msg), hidden ? NULL : event, node,
-		      text, events_detail(msg));
+		      text, detail);
 }
 
 static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms, uint64_t wall_s)
@@ -346,6 +350,7 @@ int engine_ops_open(struct daemon *d)
 	if (guard && startup)
 		qd_engine_set_memory(&d->engine, guard, startup);
 	pacemaker_watch_begin(d);
+	fence_trust_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));

@@ -4,10 +4,13 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <syslog.h>
 
 #include "clock.h"
+#include "context.h"
 #include "daemon.h"
+#include "events.h"
 #include "io/pacemaker/listener.h"
 #include "pacemaker_watch.h"
 #include "io/system/log.h"
@@ -23,11 +26,13 @@ static void result_record(struct daemon *d, char kind, uint32_t id, struct news_
 		n->failed[id - 1] = item;
 	} else if (kind == LISTENER_FENCED) {
 		n->fenced[id - 1] = item;
+		n->new_fenced |= qd_bit(id);
 		if (d->engine.state.starting.awaited)
 			pacemaker_watch_refresh(&d->pacemaker, item.heard_ms);
 		n->on_news(d, id);
 	} else if (kind == LISTENER_CONFIRMED) {
 		n->confirmed[id - 1] = item;
+		n->new_confirmed |= qd_bit(id);
 		pacemaker_watch_refresh(&d->pacemaker, item.heard_ms);
 		n->on_news(d, id);
 	}
@@ -48,6 +53,8 @@ static void on_message(void *arg, enum fence_msg message, const char *text)
 			 LISTENER_PROGRAM ": %s", text);
 		return;
 	}
+	if (!n->listening)
+		n->listening_ms = item.heard_ms;
 	n->listening = true;
 	n->next_start_ms = 0;
 	if (kind == LISTENER_PENDING)
@@ -75,11 +82,54 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	n->pending = 0;
 }
 
+static void engine_tell(struct daemon *d, uint32_t id, const struct news_item *item, bool confirmed)
+{
+	qd_engine_heard(&d->engine,
+			&(struct qd_fence_news){ .node = id,
+						 .confirmed = confirmed,
+						 .began_after_ms = item->began_after_ms,
+						 .heard_ms = item->heard_ms,
+						 .listening_ms = d->fence_news.listening_ms });
+}
+
+/* The age lets 'qdisk-tool why' tell whether the operation began before the node failed. */
+static void success_report(struct daemon *d, uint32_t id, bool powered_off, uint64_t now_ms)
+{
+	const uint64_t began_ms = d->fence_news.fenced[id - 1].began_after_ms;
+	const struct qd_event_detail detail = {
+		.reason = powered_off ? 0 : QD_FENCED_FABRIC,
+		.age_ms = began_ms ? (uint32_t)MIN(now_ms - began_ms, UINT32_MAX) : 0,
+	};
+	char text[EVENT_TEXT_LEN];
+
+	(void)snprintf(text, sizeof(text), "Pacemaker reports that it has fenced %.128s",
+		       daemon_node_name(d, id));
+	events_report(d, LOG_NOTICE, "pacemaker-fenced", id, text, detail);
+}
+
+/* This waits for a tick, because an event may start a hook, which no callback of the listener may do. */
+static void news_pass_on(struct daemon *d, uint64_t now_ms)
+{
+	struct fence_news *n = &d->fence_news;
+
+	for_each_node (id, n->new_fenced) {
+		const bool powered_off = qd_has(d->fence_trust.powered_off, id);
+
+		if (powered_off)
+			engine_tell(d, id, &n->fenced[id - 1], /* confirmed */ false);
+		success_report(d, id, powered_off, now_ms);
+	}
+	for_each_node (id, n->new_confirmed)
+		engine_tell(d, id, &n->confirmed[id - 1], /* confirmed */ true);
+	n->new_fenced = n->new_confirmed = 0;
+}
+
 void fence_news_tick(struct daemon *d, fence_news_fn on_news)
 {
 	struct fence_news *n = &d->fence_news;
 	const uint64_t now_ms = daemon_now_ms();
 
+	news_pass_on(d, now_ms);
 	if (n->listener.running || now_ms < n->next_start_ms ||
 	    d->pacemaker.survey.state == SURVEY_ABSENT)
 		return;

@@ -21,13 +21,16 @@ typedef void (*fence_news_fn)(struct daemon *d, uint32_t node_id);
 struct fence_news {
 	struct fence_helper listener;
 	fence_news_fn on_news;
-	bool listening;		/* the listener is connected to the fencer */
-	uint64_t next_start_ms; /* no listener is started before this time */
-	qd_mask pending;	/* the nodes that Pacemaker is fencing */
+	bool listening;			   /* the listener is connected to the fencer */
+	uint64_t listening_ms;		   /* since when */
+	qd_mask new_fenced, new_confirmed; /* the news that the next tick passes on */
+	uint64_t next_start_ms;		   /* no listener is started before this time */
+	qd_mask pending;		   /* the nodes that Pacemaker is fencing */
 	struct news_item fenced[QD_NODE_MAX], confirmed[QD_NODE_MAX], failed[QD_NODE_MAX];
 };
 
-/** Keep a listener running if the cluster uses Pacemaker. Call this at each tick. */
+/** Pass the latest successes on to the engine and the event log, and keep a listener running if the
+ * cluster uses Pacemaker. Call this at each tick. */
 void fence_news_tick(struct daemon *d, fence_news_fn on_news);
 
 #endif

@@ -237,6 +237,19 @@ void fencing_judge_news(struct daemon *d, uint32_t node_id)
 	fencing_start(d, node_id, d->engine.state.peer[node_id - 1].block.incarnation);
 }
 
+/* An operation that has heard of a confirmation must not pass it off as a device's success. */
+static void result_report(struct daemon *d, uint32_t node_id, uint64_t incarnation,
+			  enum qd_fence_result result)
+{
+	const bool first_hand = qd_has(d->fencing.first_hand, node_id);
+
+	if (result == QD_FENCE_SUCCESS && first_hand &&
+	    d->fence.job[node_id - 1].news == FENCE_NEWS_CONFIRMED)
+		qd_engine_confirmed(&d->engine, node_id, incarnation);
+	else
+		qd_engine_fenced(&d->engine, node_id, incarnation, result, first_hand);
+}
+
 void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 {
 	struct daemon *d = arg;
@@ -258,8 +271,7 @@ void fencing_on_result(void *arg, uint32_t node_id, enum qd_fence_result result)
 		fencing_start(d, node_id, next);
 	} else if (!qd_has(d->fencing.superseded, node_id)) {
 		d->fencing.superseded |= qd_bit(node_id); /* an early answer is repeated */
-		qd_engine_fenced(&d->engine, node_id, fenced, result,
-				 qd_has(d->fencing.first_hand, node_id));
+		result_report(d, node_id, fenced, result);
 	}
 	status_refresh(d);
 }

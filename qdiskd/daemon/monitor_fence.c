@@ -176,6 +176,7 @@ void fence_monitor_reset(struct daemon *d)
 
 	fence_monitor_stop(d); /* a running test has the previous configuration */
 	d->fence_monitor.period_ms = hour_ms;
+	d->fence_monitor.resets++;
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		d->fence_monitor.failures[id - 1] = 0;
 		d->fence_monitor.due_ms[id - 1] = at_ms;

@@ -11,6 +11,7 @@ struct daemon;
 /** The periodic test of the peers' fence devices. Arrays are at [node ID - 1]. */
 struct fence_monitor {
 	uint32_t period_ms; /* the test period; shorter than an hour in tests */
+	uint32_t resets;    /* counts the calls of fence_monitor_reset() */
 	struct fence_helper helper;
 	uint32_t node;	     /* the node whose devices are being tested; 0 if none */
 	uint64_t started_ms; /* of that test */

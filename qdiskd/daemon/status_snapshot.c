@@ -229,7 +229,7 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 	const uint32_t id = row->id;
 	const struct qd_peer *m = &state->peer[id - 1];
 
-	if (!m->fence_attempts)
+	if (!m->fence_attempts || m->witness.withheld)
 		return false;
 	if (qd_needs_first_hand_news(state, id))
 		return m->fence_op != QD_FENCE_OP_UNDEFINED && !m->fabric_fenced_incarnation;
@@ -331,6 +331,19 @@ static bool runs_unfenced(const struct status_node *row, const struct qd_state *
 	       m->fabric_fenced_incarnation != m->block.incarnation;
 }
 
+/* A record from an earlier daemon is shown only once it is known to apply to the present devices. */
+static void trust_fill(struct status_node *row, const struct fence_trust *trust,
+		       const struct qd_state *state)
+{
+	const char *devices = trust->devices[row->id - 1];
+
+	row->unproven = qd_success_is_unproven(state, row->id);
+	row->distrusted[0] = '\0';
+	if (qd_has(state->distrusted & ~trust->unchecked, row->id))
+		(void)snprintf(row->distrusted, sizeof(row->distrusted), "%s",
+			       devices[0] ? devices : "name unknown");
+}
+
 static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
 {
 	struct status_snapshot *s = &d->snapshot;
@@ -349,6 +362,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 		peer_fill(row, state, now_ms);
 		fencing_fill(row, d, state);
 		row->reported_off = qd_has(d->fence_monitor.reported_off, row->id);
+		trust_fill(row, &d->fence_trust, state);
 		row->degraded = qd_has(d->fence_monitor.degraded, row->id);
 		row->device_ms = d->fence_monitor.took_ms[row->id - 1];
 		if (strcmp(row->device, d->fence_monitor.problem[row->id - 1]) != 0)

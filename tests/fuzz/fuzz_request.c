@@ -21,6 +21,8 @@
 static void stub_fence(struct qd_engine *engine, uint32_t node_id);
 static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
 			enum qd_fence_result result, bool first_hand);
+#define qd_engine_confirmed(engine, node_id, incarnation) \
+	stub_fenced(engine, node_id, incarnation, QD_FENCE_SUCCESS, true)
 #define qd_engine_maintenance stub_maintenance
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
 #define qd_engine_accept_outdated stub_accept_outdated

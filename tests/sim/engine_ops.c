@@ -386,11 +386,8 @@ static void op_log(void *ctx, const struct qd_logmsg *logmsg)
 	n->world->stats.evictions += logmsg->id == QD_LOGMSG_EVICTION;
 	n->world->stats.rejoins += logmsg->id == QD_LOGMSG_REJOINING;
 	n->world->stats.elections += logmsg->id == QD_LOGMSG_MASTER;
-	if (logmsg->id == QD_LOGMSG_FENCE_OK)
+	if (logmsg->id == QD_LOGMSG_FENCE_OK || logmsg->id == QD_LOGMSG_FENCE_WITNESSED)
 		sim_check_fenced(n->world, n, logmsg->node);
-	if (logmsg->id == QD_LOGMSG_FENCE_FALSE_SUCCESS &&
-	    n->fencing[logmsg->node].heartbeat_was_hidden)
-		n->world->check.forged |= qd_bit(logmsg->node);
 	sim_trace_logmsg(n->world, n->id, logmsg);
 	if (logmsg->id == QD_LOGMSG_SPLIT_DISK)
 		sim_check_split_disk(n->world, n, logmsg->node);
@@ -413,7 +410,10 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	(void)wall_s;
 	struct sim_node *n = node_of(ctx);
 
-	(void)state;
+	for_each_node (id, state->params.nodes) {
+		if (state->peer[id - 1].survived_fencing && n->fencing[id].heartbeat_was_hidden)
+			n->world->check.forged |= qd_bit(id);
+	}
 	n->world->stats.cycles++;
 	sim_check_step(n->world, n);
 	sim_main_cycle_ended(n);

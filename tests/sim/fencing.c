@@ -77,8 +77,7 @@ bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id)
 	sim_trace_add(w, n->id, "the administrator confirms that node %llu is off", id, 0, 0);
 	n->absence[id].confirmed_at = w->now;
 	sim_check_known_off(w, id);
-	qd_engine_fenced(&n->d.engine, id, s->peer[id - 1].block.incarnation, QD_FENCE_SUCCESS,
-			 /* first_hand */ true);
+	qd_engine_confirmed(&n->d.engine, id, s->peer[id - 1].block.incarnation);
 	return true;
 }
 

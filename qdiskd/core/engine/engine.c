@@ -400,6 +400,28 @@ void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnatio
 	engine_step(e, &in);
 }
 
+void qd_engine_confirmed(struct qd_engine *e, uint32_t node_id, uint64_t incarnation)
+{
+	struct qd_input in;
+
+	engine_input(e, QD_INPUT_FENCE_RESULT, &in);
+	in.fenced_node = node_id;
+	in.fenced_incarnation = incarnation;
+	in.fenced = QD_FENCE_SUCCESS;
+	in.first_hand = in.confirmed = true;
+	engine_step(e, &in);
+}
+
+void qd_engine_heard(struct qd_engine *e, const struct qd_fence_news *news)
+{
+	qd_hear_of_fencing(&e->state, news);
+}
+
+void qd_engine_distrust(struct qd_engine *e, uint32_t node_id, bool distrusted)
+{
+	qd_distrust(&e->state, node_id, distrusted);
+}
+
 void qd_engine_probed(struct qd_engine *e, struct qd_probe probe)
 {
 	e->probe = probe;

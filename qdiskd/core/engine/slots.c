@@ -65,8 +65,12 @@ enum qd_io engine_decode(struct qd_engine *e, const uint8_t *bytes)
 	}
 	qd_slots_apply_notices(bytes + e->slot_size, configured, e->slots);
 	for_each_node (id, configured) {
-		e->restart_digests[id - 1] =
-			restart_digest(&e->slots[id - 1], bytes + (size_t)id * e->slot_size);
+		const uint8_t *at = bytes + (size_t)id * e->slot_size;
+		struct qd_slot *slot = &e->slots[id - 1];
+
+		e->restart_digests[id - 1] = restart_digest(slot, at);
+		slot->self_fenced = slot->result == QD_SLOT_OK && slot->block.has_ext &&
+				    qd_history_has_self_fence(at + QD_HISTORY_OFFSET);
 	}
 	engine_history_inherit(e, bytes + (size_t)e->state.params.node_id * e->slot_size);
 	return QD_IO_OK;

@@ -207,6 +207,19 @@ bool qd_history_read(const uint8_t *bytes, uint32_t node_id, struct qd_history *
 	return true;
 }
 
+bool qd_history_has_self_fence(const uint8_t *bytes)
+{
+	struct qd_history_record r;
+
+	for (uint32_t i = 0; i < QD_HISTORY_RECENT; i++) {
+		const uint8_t *record = recent_at(bytes, i);
+
+		if (record[offsetof(struct disk_record, self_fence)] && record_get(record, &r))
+			return true;
+	}
+	return false;
+}
+
 /* The records are copied as raw bytes, so that they keep their CRCs. */
 void qd_history_inherit(uint8_t *history, const uint8_t *found)
 {

@@ -154,7 +154,7 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 	cman_eviction_write(s, id, wall_s, out);
 }
 
-/* Return true if this node may evict peers. Only a master does; a bidder may only fence. */
+/* Return true if this node may evict peers. Only a master does, except in evict_survivors(). */
 static bool may_evict(const struct qd_state *s)
 {
 	if (s->role != QD_STATE_MASTER)
@@ -185,6 +185,20 @@ static void evict_dropped_peers(struct qd_state *s, const struct qd_input *in,
 	}
 }
 
+/* Evict the peers that have outlived their fencing, whatever this node's role. Their services may be
+ * starting elsewhere, so the notice must not wait for an election, and the victim may be the master. */
+static void evict_survivors(struct qd_state *s, uint64_t wall_s, struct qd_actions *out)
+{
+	for_each_node (id, peers(s)) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		if (!peer_outlived_fencing(m) || peer_evicted(m))
+			continue;
+		logmsg_add(out, QD_LOGMSG_EVICTION, id, m->missed, 0);
+		evict(s, id, wall_s);
+	}
+}
+
 /* Return true if neither the peer's state nor a request can call for its eviction or fencing. */
 static bool peer_is_untroubled(const struct qd_peer *m)
 {
@@ -195,6 +209,7 @@ static bool peer_is_untroubled(const struct qd_peer *m)
 
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
+	evict_survivors(s, in->wall_s, out);
 	if (!in->tick) {
 		evict_dropped_peers(s, in, out);
 		for_each_node (id, s->role == QD_STATE_MASTER ? s->fence_first.nodes : 0)
@@ -223,6 +238,8 @@ static bool notice_wanted(const struct qd_state *s, const struct qd_peer *m)
 	/* Every node repeats a notice that has been on the disk, so that the notice outlives the
 	 * master's slot. */
 	if (eviction_is_published(m))
+		return true;
+	if (peer_outlived_fencing(m))
 		return true;
 
 	/* Writing a notice for the first time resets the victim, so a master whose write has failed

@@ -8,12 +8,27 @@
 
 /* ---- Results ---- */
 
+/* Draw the conclusions from the end of the peer's current incarnation. */
+static void stop_record(struct qd_state *s, uint32_t id, bool first_hand)
+{
+	peer_record_off(s, id);
+	if (first_hand)
+		qd_guard_observe_stop(&s->guard, &s->params, id, peer_of(s, id)->block.incarnation);
+	s->own.defeated |= s->guard.outage.stopped;
+}
+
 /* Apply the result of a fencing operation on the peer's current incarnation. */
 static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_result result,
 			       const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
+	if (result == QD_FENCE_SUCCESS && !witness_accepts(s, id, in)) {
+		fence_op_end(m, QD_FENCE_NONE);
+		if (qd_success_is_unproven(s, id))
+			logmsg_add(out, QD_LOGMSG_FENCE_UNPROVEN, id, 0, 0);
+		return;
+	}
 	s->fenced.victim = id;
 	s->fenced.result = result;
 	s->fenced.wall_s = in->wall_s;
@@ -25,10 +40,7 @@ static void fence_result_apply(struct qd_state *s, uint32_t id, enum qd_fence_re
 	fence_op_end(m, result);
 	switch (result) {
 	case QD_FENCE_SUCCESS:
-		peer_record_off(s, id);
-		if (in->first_hand)
-			qd_guard_observe_stop(&s->guard, &s->params, id, in->fenced_incarnation);
-		s->own.defeated |= s->guard.outage.stopped;
+		stop_record(s, id, in->first_hand);
 		if (qd_needs_first_hand_news(s, id))
 			m->fence_next_ms = in->now_ms + fence_pause_ms(m->fence_attempts);
 		logmsg_add(out, QD_LOGMSG_FENCE_OK, id, 0, 0);
@@ -82,6 +94,24 @@ void fence_ended(struct qd_state *s, const struct qd_input *in, struct qd_action
 	s->fenced.ms = in->now_ms;
 }
 
+void fence_witness_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	for_each_node (id, peers(s)) {
+		struct qd_peer *m = peer_mut(s, id);
+
+		if (!witness_update(s, id, in, out))
+			continue;
+		s->starting.confirmed |= qd_bit(id);
+		s->partition.has_fenced |= m->fence_attempts > 0;
+		fence_op_end(m, QD_FENCE_SUCCESS);
+
+		/* A machine that is known to have survived may only have lost the disk since. */
+		m->survived_fencing = m->witness.reported && !m->witness.has_reset;
+		stop_record(s, id, m->witness.first_hand);
+		logmsg_add(out, QD_LOGMSG_FENCE_WITNESSED, id, 0, 0);
+	}
+}
+
 /* ---- Starting and advancing an operation ---- */
 
 void fence_if_allowed(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
@@ -94,6 +124,7 @@ void fence_if_allowed(struct qd_state *s, uint32_t id, uint64_t now_ms, struct q
 		return;
 	s->outage.rejoined &= ~qd_bit(id);
 	fence_op_begin(m, reason);
+	m->fence_began_ms = now_ms;
 	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->fence_attempts, reason);
 	a = action_add(out, QD_ACT_FENCE);
 	a->node = id;
@@ -138,7 +169,7 @@ enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id)
 		return QD_FENCE_STATUS_FABRIC_FENCED;
 	if (!s->params.fencing)
 		return QD_FENCE_STATUS_OFF;
-	if (fence_is_requested(m) || qd_peer_being_fenced(m))
+	if (fence_is_requested(m) || qd_peer_being_fenced(m) || m->witness.withheld)
 		return QD_FENCE_STATUS_IN_PROGRESS;
 
 	status = fence_decide(s, id, s->cycle.start_ms).request;

@@ -12,23 +12,11 @@
  * vote". */
 #include "internal.h"
 
-/* A peer has stopped writing when it has missed this many heartbeats, for at least this long. A
- * single miss is normal, and a node that resets itself needs 200 ms after its last read. */
-#define SILENT_MISSES 2u
-#define SILENT_MS     1000u
-
 /* A node that has just resumed or got its cable back needs about this long to rejoin. Pacemaker's own
  * request would come no earlier. */
 #define REJOIN_MS 1000u
 
 /* ---- What the disk shows ---- */
-
-static bool still_writes(const struct qd_state *s, const struct qd_peer *m)
-{
-	if (!m->heartbeat_seen)
-		return false;
-	return m->missed < SILENT_MISSES || s->cycle.start_ms < m->last_heartbeat_ms + SILENT_MS;
-}
 
 bool block_allows_services(const struct qd_peer *m)
 {
@@ -66,7 +54,7 @@ static bool has_left_without_record(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (still_writes(s, m) || qd_has(s->fence_first.nodes, id))
+	if (peer_still_writes(s, m) || qd_has(s->fence_first.nodes, id))
 		return false;
 	return m->left_cleanly || qd_has(s->guard.outage.stopped, id);
 }
@@ -75,7 +63,8 @@ static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask acc
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if ((peer_reported_as_fenced(m) && !still_writes(s, m)) || has_left_without_record(s, id))
+	if ((peer_reported_as_fenced(m) && !peer_still_writes(s, m)) ||
+	    has_left_without_record(s, id))
 		return false;
 	if (block_allows_services(m))
 		return true;
@@ -140,7 +129,7 @@ static qd_mask awaited_hosts(const struct qd_state *s, qd_mask hosts)
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (m->fence_op != QD_FENCE_OP_UNDEFINED &&
-		    (qd_has(s->fence_first.doubted, id) || still_writes(s, m)))
+		    (qd_has(s->fence_first.doubted, id) || peer_still_writes(s, m)))
 			awaited |= qd_bit(id);
 	}
 	return awaited;

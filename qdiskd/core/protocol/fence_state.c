@@ -130,6 +130,7 @@ void fence_state_restart(struct qd_peer *m, const struct qd_block *b)
 	fence_request_drop(m);
 	m->evict_next_tick = false;
 	m->notice_reports_fencing = false;
+	witness_forget(m);
 	m->survived_fencing &= !(b->ext.flags & QD_EXT_BOOTED);
 
 	/* If the peer survived fencing and has not booted since, its services may now run twice, so
@@ -149,7 +150,27 @@ void fence_success_forget(struct qd_peer *m)
 	m->fabric_fenced_incarnation = 0;
 }
 
-void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+/* ---- A success in doubt ---- */
+
+void witness_forget(struct qd_peer *m)
+{
+	m->witness = (struct qd_witness){ 0 };
+}
+
+void witness_withhold(struct qd_peer *m, uint64_t now_ms)
+{
+	struct qd_witness *w = &m->witness;
+
+	/* A success that this node knows only from a notice or an administrator has not been watched. */
+	if (!w->ended_ms)
+		w->ended_ms = now_ms;
+	if (!w->withheld)
+		w->withheld_ms = now_ms;
+	w->withheld = true;
+	w->settled = false;
+}
+
+void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
@@ -158,11 +179,7 @@ void fence_disproved(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd
 	m->fenced = false;
 	m->survived_fencing = true;
 	qd_guard_forget_stop(&s->guard, id);
-	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);
-
-	/* Retry immediately after the first attempt, and with the usual delay after later ones. */
-	if (m->fence_attempts > 1)
-		m->fence_next_ms = now_ms + fence_pause_ms(m->fence_attempts - 1);
+	witness_withhold(m, now_ms);
 }
 
 /* ---- The guard ---- */

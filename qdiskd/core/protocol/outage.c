@@ -127,6 +127,7 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 
 		s->outage.rejoined |= qd_bit(id) & ~s->cs.members;
 		fence_success_forget(m);
+		witness_forget(m);
 		m->fence_next_ms = m->fence_attempts = 0;
 	}
 }

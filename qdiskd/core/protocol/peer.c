@@ -6,6 +6,18 @@
  * that. See qdisk-protocol(7), "Peer states". */
 #include "internal.h"
 
+/* A peer has stopped writing when it has missed this many heartbeats, for at least this long. A
+ * single miss is normal, and a node that resets itself needs 200 ms after its last read. */
+#define SILENT_MISSES 2u
+#define SILENT_MS     1000u
+
+bool peer_still_writes(const struct qd_state *s, const struct qd_peer *m)
+{
+	if (!m->heartbeat_seen)
+		return false;
+	return m->missed < SILENT_MISSES || s->cycle.start_ms < m->last_heartbeat_ms + SILENT_MS;
+}
+
 bool peer_is_live_master(const struct qd_peer *m)
 {
 	if (m->block.state != QD_STATE_MASTER || !m->block_valid)
@@ -176,7 +188,10 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 
 		/* The result of an operation that began without the disk names no incarnation. */
 		fence_op_cancel(m);
+		witness_forget(m);
 	} else if (!same_incarnation) {
+		/* While this node could not read the slot, the peer may have booted unseen. */
+		m->survived_fencing &= m->read_ms >= s->self.start_ms;
 		peer_new_incarnation(m, id, b, out);
 		peer_record_heartbeat(m, b, in->now_ms);
 	} else if (qd_block_heartbeat_seq(b) != qd_block_heartbeat_seq(&m->block)) {
@@ -187,7 +202,7 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		 * moment ago. */
 		if (peer_fenced(m) && m->tick_known && m->read_ms >= s->self.start_ms &&
 		    !m->evict_next_tick)
-			fence_disproved(s, id, in->now_ms, out);
+			fence_disproved(s, id, in->now_ms);
 		/* An administrator can unfence a running node that is not evicted at any time. */
 		if (peer_fabric_fenced(m) && !peer_evicted(m) && !m->evict_next_tick)
 			m->fabric_fenced_incarnation = 0;
@@ -202,6 +217,8 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 	 * incarnation in its slot. The fencing is under way all the same. */
 	if (m->block_valid && qd_has(b->ext.notices & ~m->block.ext.notices, s->params.node_id))
 		s->own.eviction_read_ms = in->now_ms;
+	if (!same_incarnation)
+		m->incarnation_ms = in->now_ms;
 	m->block_valid = true;
 	m->block = *b;
 	m->read_ms = in->cycle_start_ms;

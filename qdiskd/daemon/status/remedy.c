@@ -248,6 +248,15 @@ struct remedy remedy_for_fence_device(const struct status_snapshot *s,
 	return remedy_of("fix the device or its settings, then run 'qdisk-tool test-fence'");
 }
 
+struct remedy remedy_for_false_success(const struct status_snapshot *s, uint32_t id)
+{
+	char name[STATUS_NAME_LEN];
+
+	return remedy_of("correct its address, plug or method, and check which machine it has "
+			 "switched; if only the cabling was wrong, fence %s once while it runs",
+			 status_node_name(s, id, name));
+}
+
 /* Refer to the node that has found the failure, because only that one has the details. */
 static struct remedy remedy_for_failing_devices(const struct status_snapshot *s, qd_mask nodes)
 {
@@ -284,6 +293,8 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 		return remedy_of("enable or configure a fence device for %s in Pacemaker", name);
 	case OBSTACLE_DEVICE_FAILS:
 		return remedy_for_failing_devices(s, obstacle.nodes);
+	case OBSTACLE_DISTRUSTED:
+		return remedy_for_false_success(s, qd_lowest(obstacle.nodes));
 	case OBSTACLE_DAEMON_NEEDED:
 		return remedy_of("run 'qdisk-tool status' on %s", name);
 	case OBSTACLE_FENCE_DELAY:

@@ -58,4 +58,7 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 /** Return a static text on how to end the suspension of fencing; "" if there is none. */
 const char *remedy_for_suspension(enum status_suspension suspension);
 
+/** Return the remedy for a false success of a fence device of the node `id`. */
+struct remedy remedy_for_false_success(const struct status_snapshot *s, uint32_t id);
+
 #endif

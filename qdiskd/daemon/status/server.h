@@ -40,6 +40,7 @@
 #define STATUS_PROBLEMS_MAX 12u	   /* problems in one reply; further ones are omitted */
 
 #define STATUS_WINDOW_REASON_LEN 80 /* size of maintenance_reason, including the NUL */
+#define STATUS_DEVICES_LEN	 80 /* size of a list of fence devices, including the NUL */
 #define STATUS_FENCE_BY_LEN	 32 /* size of status_fencing.by, including the NUL */
 
 /** The reply that replaces a status that does not fit. */
@@ -91,6 +92,9 @@ struct status_node {
 	} fenced; /* this node's attempts that have ended in a success; all zero if none */
 	enum status_timeout timeout;
 	char device[STATUS_REASON_LEN]; /* how one of its fence devices fails; "" if none does */
+	/* The fence devices of which one has reported a false success; "" if none has. */
+	char distrusted[STATUS_DEVICES_LEN];
+	bool unproven;		   /* see qd_success_is_unproven() */
 	bool reported_off;	   /* that device reports the node as off although it is running */
 	bool degraded;		   /* other devices can still fence the node */
 	bool finds_device_failing; /* this node's test has found that it cannot fence another */

@@ -111,6 +111,15 @@ static qd_mask failing_devices(const struct status_snapshot *s)
 	return failing;
 }
 
+static qd_mask distrusted_devices(const struct status_snapshot *s)
+{
+	qd_mask nodes = 0;
+
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++)
+		nodes |= s->node[i].distrusted[0] ? qd_bit(s->node[i].id) : 0;
+	return nodes;
+}
+
 static struct obstacle obstacle_of(enum obstacle_kind kind, qd_mask nodes)
 {
 	return (struct obstacle){ .kind = kind, .nodes = nodes };
@@ -129,6 +138,8 @@ static struct obstacle fencing_obstacle(const struct status_snapshot *s, struct 
 		return obstacle_of(OBSTACLE_NO_DEVICE, after.lost & cluster->no_device);
 	if (failing)
 		return obstacle_of(OBSTACLE_DEVICE_FAILS, failing);
+	if (after.unwitnessed && (after.lost & distrusted_devices(s)))
+		return obstacle_of(OBSTACLE_DISTRUSTED, after.lost & distrusted_devices(s));
 
 	if (alone && !(after.survivors & after.daemons))
 		return obstacle_of(OBSTACLE_DAEMON_NEEDED, after.survivors);
@@ -229,6 +240,10 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		break;
 	case OBSTACLE_DEVICE_FAILS:
 		qd_text_add(text, size, "a fence device of %s fails", names);
+		break;
+	case OBSTACLE_DISTRUSTED:
+		qd_text_add(text, size, "a success of the fence device of %s would prove nothing",
+			    names);
 		break;
 	case OBSTACLE_FENCE_DELAY:
 		qd_text_add(text, size, "a fence device's delay may get both nodes fenced");

@@ -25,6 +25,7 @@ struct obstacle {
 		OBSTACLE_OFFLINE,	/* Pacemaker is not online on the survivors, `nodes` */
 		OBSTACLE_NO_DEVICE,	/* `nodes` have no fence device */
 		OBSTACLE_DEVICE_FAILS,	/* a fence device of `nodes` fails */
+		OBSTACLE_DISTRUSTED,	/* nothing could check a distrusted device of `nodes` */
 		OBSTACLE_DAEMON_NEEDED, /* fencing needs a qdiskd on `nodes`, and there is none */
 		OBSTACLE_FENCE_DELAY, /* a device's delay may cancel the lead in a race to fence */
 		OBSTACLE_NO_STORAGE,  /* this node, `nodes`, has no access to shared storage */
@@ -38,6 +39,7 @@ struct aftermath {
 	qd_mask survivors; /* the nodes that stay quorate; not 0 */
 	qd_mask lost;	   /* the nodes that must be fenced; 0 if only the quorum disk has failed */
 	qd_mask daemons;   /* the nodes on which qdiskd was running before the failure */
+	bool unwitnessed;  /* the quorum disk could not show that the lost nodes have stopped */
 };
 
 /** Return the most important obstacle after this failure, or one of the kind OBSTACLE_NONE. */

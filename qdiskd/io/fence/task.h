@@ -50,6 +50,16 @@
 /** Report corosync's links. The FENCE_MSG_RESULT has the masks of cs_links_down() in hexadecimal. */
 #define FENCE_TASK_LINKS "links"
 
+/** The tasks on the record of a node's false success. Each sends a FENCE_MSG_RESULT with three parts: 1
+ * if a success of Pacemaker means a loss of power or else 0, 1 if a recorded false success applies to
+ * the present devices or else 0, and the names of the devices in question. */
+#define FENCE_TASK_TRUST_REVIEW	 "trust-review"
+#define FENCE_TASK_TRUST_REVOKE	 "trust-revoke"	 /* first record one for the present devices */
+#define FENCE_TASK_TRUST_RESTORE "trust-restore" /* first remove the record */
+
+/** The printf() format of that record's path. It takes the directory and the node's ID. */
+#define FENCE_FALSE_SUCCESS_FILE "%s/false-success.%u"
+
 /** The probes by which partitions are ranked. */
 #define FENCE_TASK_PROBE_DEVICE	   "probe-device"
 #define FENCE_TASK_PROBE_PING	   "probe-ping" /* probe the device without a login */

@@ -66,6 +66,7 @@ struct cib_device {
 	 * on the unfenced nodes. It also restarts what is ordered after the device, or shares its
 	 * parameters. */
 	bool edit_restarts;
+	uint32_t digest;	    /* of its parameters' names and values, in any order */
 	uint32_t status_timeout_ms; /* pcmk_status_timeout, at most QD_MS_MAX; 0 if it is not set */
 };
 

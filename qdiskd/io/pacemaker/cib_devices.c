@@ -90,6 +90,28 @@ static uint32_t pairs_digest(uint32_t digest, const xmlNode *e)
 	return digest;
 }
 
+static uint32_t text_digest(uint32_t digest, const char *text)
+{
+	for (const char *at = text; *at; at++)
+		digest = digest * 31 + (unsigned char)*at;
+	return digest;
+}
+
+/* Meta attributes and IDs are left out, because tools change them without changing the device. */
+static uint32_t parameters_digest(const xmlNode *e)
+{
+	uint32_t digest = 0;
+
+	if (!e)
+		return 0;
+	for_each_element (set, e, "instance_attributes") {
+		for_each_element (pair, set, "nvpair")
+			digest += text_digest(text_digest(0, xml_text(pair, "value")),
+					      xml_text(pair, "name"));
+	}
+	return digest;
+}
+
 static void device_read(struct cib *cib, const struct cib_primitive *p, struct cib_device *device)
 {
 	const char *type = xml_get(p->template ? p->template : p->own, "type");
@@ -100,6 +122,7 @@ static void device_read(struct cib *cib, const struct cib_primitive *p, struct c
 	device->isolates = agent_has_trait(device->agent, AGENT_CUTS_NETWORK);
 	parameters_read(p->own, device);
 	parameters_read(p->template, device);
+	device->digest = parameters_digest(p->own) + parameters_digest(p->template);
 	device->edit_restarts = p->edit_restarts;
 	for (uint32_t i = 0; i < cib->node_count; i++)
 		device->targets |= may_fence(p, cib->node[i].name) ? cib->node[i].bit : 0;

@@ -14,6 +14,7 @@
 #include "io/config/config.h"
 #include "io/corosync/cs.h"
 #include "io/fence/session.h"
+#include "io/fence/trust.h"
 #include "fence_client.h"
 #include "tools/client/exit_status.h"
 #include "io/pacemaker/survey.h"
@@ -163,6 +164,9 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_PROBE_HISTORY, fence_pacemaker_progress },
 		{ FENCE_TASK_UNFENCE, task_unfence },
 		{ FENCE_TASK_ACCESS, task_access },
+		{ FENCE_TASK_TRUST_REVIEW, fence_trust_review },
+		{ FENCE_TASK_TRUST_REVOKE, fence_trust_revoke },
+		{ FENCE_TASK_TRUST_RESTORE, fence_trust_restore },
 	};
 
 	for (size_t i = 0; i < sizeof(tasks) / sizeof(tasks[0]); i++) {

@@ -20,7 +20,10 @@ static bool agent_runs, dropped, left_off, news_only;
 static bool same_methods, is_retry;
 static unsigned agents_started, checks_started;
 static uint64_t credited; /* the incarnation that the engine was last given a result for */
-static bool credited_first_hand;
+static bool credited_first_hand, credited_confirmation;
+static struct qd_fence_news witnessed; /* what the engine was last asked to check */
+static const char *reported_event;
+static struct qd_event_detail reported_detail;
 static enum fence_news_kind news; /* what the last operation has been told */
 
 static uint64_t clock_ms = 100000;
@@ -41,6 +44,27 @@ void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incar
 	(void)engine, (void)node_id, (void)result;
 	credited_first_hand = first_hand;
 	credited = incarnation;
+	credited_confirmation = false;
+}
+
+void qd_engine_confirmed(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation)
+{
+	qd_engine_fenced(engine, node_id, incarnation, QD_FENCE_SUCCESS, /* first_hand */ true);
+	credited_confirmation = true;
+}
+
+void qd_engine_heard(struct qd_engine *engine, const struct qd_fence_news *heard)
+{
+	(void)engine;
+	witnessed = *heard;
+}
+
+void events_report(struct daemon *daemon, int level, const char *event, uint32_t node,
+		   const char *text, struct qd_event_detail detail)
+{
+	(void)daemon, (void)level, (void)node, (void)text;
+	reported_event = event;
+	reported_detail = detail;
 }
 
 int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen)
@@ -159,6 +183,8 @@ static void setup(void)
 	agent_runs = dropped = false;
 	agents_started = checks_started = 0;
 	credited = 0;
+	witnessed = (struct qd_fence_news){ 0 };
+	reported_event = "";
 	d.params.node_id = s->params.node_id = s->master = 1;
 	d.params.nodes = s->params.nodes = 3;
 	s->params.fencing = s->cs.connected = s->cs.quorate = true;
@@ -549,6 +575,22 @@ CASE(news_ends_when_the_peer_returns, fenced_by_pacemaker, membership_unnoticed(
      fencing_uses(FENCE_NEWS_NONE))
 CASE(news_ends_with_a_new_incarnation, fenced_by_pacemaker, n2_restarts(0),
      fencing_uses(FENCE_NEWS_NONE))
+
+TEST(only_a_loss_of_power_is_checked_but_every_fencing_is_an_event, fenced_by_pacemaker)
+{
+	assert_string_equal(reported_event, "pacemaker-fenced");
+	is(reported_detail.reason, QD_FENCED_FABRIC);
+	is(witnessed.node, 0);
+	d.fence_trust.powered_off = qd_bit(2);
+	reported(LISTENER_FENCED);
+	is(reported_detail.reason, 0);
+	is(witnessed.node, 2);
+	is(witnessed.began_after_ms, witnessed.heard_ms - 2);
+	assert_false(witnessed.confirmed);
+}
+
+CASE(confirmation_is_not_a_devices_word, n2_has_left, reported(LISTENER_CONFIRMED),
+     assert_true(witnessed.confirmed), assert_true(credited_confirmation))
 
 TEST(late_report_from_before_a_return_does_not_count, n2_has_left)
 {

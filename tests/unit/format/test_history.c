@@ -51,6 +51,16 @@ static struct qd_history_record full_record(void)
 	};
 }
 
+TEST(only_an_intact_record_shows_a_self_fencing, empty_history)
+{
+	qd_history_put(history, &(struct qd_history_record){ .cycle = 1 });
+	assert_false(qd_history_has_self_fence(history));
+	qd_history_put(history, &(struct qd_history_record){ .cycle = 2, .self_fence = 2 });
+	assert_true(qd_history_has_self_fence(history));
+	memset(history + 3 * 64 + 32, 1, 32); /* as an eviction notice would */
+	assert_false(qd_history_has_self_fence(history));
+}
+
 TEST(history_record_round_trips, empty_history)
 {
 	struct qd_history_record r = full_record();

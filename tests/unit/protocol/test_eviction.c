@@ -231,27 +231,27 @@ CASE(undead_peer_is_evicted_and_killed_again, master_fencing_node_3, reset_recor
      writes_again(PEER_INCARNATION(3)), cycles(3), is(written()->ext.notices, qd_bit(3)),
      is(m.killed, qd_bit(3)), is(m.logged[QD_LOGMSG_NODE_UNDEAD], 1))
 
-TEST(undead_peer_is_fenced_again_after_reported_success, fenced)
+TEST(undead_peer_is_no_longer_fenced_after_reported_success, fenced)
 {
 	writes_again(PEER_INCARNATION(3));
 	cycle();
-	assert_int_equal(m.fenced, qd_bit(3));
-	assert_int_equal(m.logmsg[QD_LOGMSG_FENCE_START].a, 2);
-	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1);
+	assert_int_equal(m.fences, 0);
 	assert_false(m.eviction.fenced);
+	assert_true(m.eviction.reported_fenced);
 }
 
 /* The heartbeat may predate the power-off, but it may also carry the voting mark of a master
  * that is still running. */
 CASE(heartbeat_at_first_read_after_fencing_disproves_success, master_fencing_node_3,
      writes_again(PEER_INCARNATION(3)), fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS),
-     cycle(), is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1))
+     cycle(), assert_false(peer_fenced(peer_state(3))))
 
 /* The peer was fenced while this node could not read the disk, and the heartbeat predates that. */
-CASE(heartbeat_at_first_read_after_own_timeout_does_not_disprove_fencing, fenced,
-     peer_state(3)->tick_known = false, writes_again(PEER_INCARNATION(3)), cycle(),
-     is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0), writes_again(PEER_INCARNATION(3)),
-     peer(3)->ext.heartbeat_seq++, cycle(), is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1))
+CASE(heartbeat_at_first_read_after_own_timeout_does_not_disprove_fencing, master_fencing_node_3,
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), peer_state(3)->tick_known = false,
+     writes_again(PEER_INCARNATION(3)), cycle(), assert_true(peer_fenced(peer_state(3))),
+     writes_again(PEER_INCARNATION(3)), peer(3)->ext.heartbeat_seq++, cycle(),
+     assert_false(peer_fenced(peer_state(3))))
 
 /* A daemon that cannot read its eviction starts a new incarnation on the machine that survived
  * its fencing. */
@@ -259,7 +259,6 @@ TEST(peer_that_survived_fencing_is_fenced_in_new_incarnation_until_it_boots, fen
 {
 	writes_again(PEER_INCARNATION(3));
 	cycle();
-	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED);
 	writes_again(0xBEEF);
 	cycles(2);
 	assert_int_equal(m.fenced_incarnation, 0xBEEF);
@@ -279,9 +278,10 @@ TEST(notice_for_new_incarnation_is_adopted_after_false_fencing_without_eviction,
 {
 	m.s.role = QD_STATE_RUN;
 	peer_is_master(2, 7);
+	m.in.confirmed = true;
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	cycle();
-	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1);
+	assert_true(peer_state(3)->survived_fencing);
 	writes_again(0xBEEF);
 	cycles(2);
 	assert_false(qd_peer_evicted(peer_state(3)));

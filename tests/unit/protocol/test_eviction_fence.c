@@ -63,7 +63,7 @@ TEST(fabric_fencing_is_not_repeated_and_does_not_count_as_power_fencing, master_
 	assert_int_equal(written()->ext.fence_result, QD_FENCE_SUCCESS);
 	writes_again(PEER_INCARNATION(3));
 	cycle();
-	assert_int_equal(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0);
+	assert_false(peer_state(3)->survived_fencing);
 }
 
 /* The result in the master's own block would be lost if the master died. */

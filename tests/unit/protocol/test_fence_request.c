@@ -92,18 +92,16 @@ CASE(fencing_waits_for_post_join_delay_if_node_came_up_meanwhile, master,
      m.s.joined_ms = m.tick_ms, cycles(TKO + 1 - 3 + 6000 / INTERVAL - 1), is(m.fences, 0),
      cycles(2), is(m.fences, 1))
 
-/* A heartbeat after a reported success is logged. From the second time on, the retry is delayed. */
-TEST(fencing_is_retried_with_delay_after_repeated_false_success, master_fencing_node_3)
+/* No device can be blamed for a success that may be older than the peer's return. */
+TEST(peer_that_keeps_writing_after_second_hand_success_is_fenced_again, master_fencing_node_3)
 {
-	for (unsigned i = 0; i < 10; i++) {
-		fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
-		writes_again(PEER_INCARNATION(3));
-		cycle();
-	}
-	is_between(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 1, 10);
-	is_between(m.fences, 2, 3);
-	cycles(2000 / INTERVAL);
-	is_between(m.fences, 3, 4);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	writes_again(PEER_INCARNATION(3));
+	m.heartbeating |= qd_bit(3);
+	cycles(TKO);
+	is(m.fences, 1);
+	cycles(TKO);
+	is(m.fences, 2);
 }
 
 TEST(manual_fence_ack_is_rejected_while_peer_writes_heartbeats, master)

@@ -470,7 +470,7 @@ TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 	cycle();
 	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_DONE);
 	is(m.evictions, 1);
-	is(m.logged[QD_LOGMSG_FENCE_FALSE_SUCCESS], 0);
+	assert_false(peer_state(2)->survived_fencing);
 }
 
 TEST(fencing_is_reported_without_an_eviction_if_the_disk_fails, winner)

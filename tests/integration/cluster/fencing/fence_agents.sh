@@ -19,7 +19,7 @@ export QDISK_FENCE_TEST_S=60 # monitor each fence device every minute instead of
 #    file "unlocked" exists.
 #  - Node 2 has a BMC as in the README, but with the only cipher that ipmi_sim supports and without
 #    the pauses that real hardware needs.
-#  - Node 3 has an agent that falsely reports success on its first call and fails on its second.
+#  - Node 3 has an agent that reports success without doing anything.
 #  - fence_storage imitates fence_scsi. A node has access to the data disk while the file
 #    writes-NODE exists.
 conf_agents() {
@@ -36,12 +36,7 @@ conf_agents() {
 			# qdisk: standard fence agent
 			[ "\$1" != -o ] || exec fence_rig "\$@"
 			args=\$(cat)
-			case \$args in *action=status*) ;; *)
-				echo >> $RIG_ST/lied
-				case \$(wc -l < $RIG_ST/lied) in 1) exit 0 ;; 2) echo outlet is busy; exit 1 ;; esac
-			esac
-			echo "\$args" | fence_rig || exit
-			case \$args in *action=status*) ;; *) sleep 1 ;; esac	# as real ones: else its last beat is read after the success
+			case \$args in *action=status*) echo "\$args" | fence_rig ;; *) echo >> $RIG_ST/lied ;; esac
 		END
 		cat > "$RIG_ST/n$n/usr.up/sbin/fence_locked" <<-END
 			#!/bin/sh
@@ -136,19 +131,19 @@ agent_of_debian_cuts_the_power_over_ipmi() {
 
 # Node 3 is alive but must be fenced. It cannot see its eviction notice, because its path returns a
 # stale copy of the disk. It therefore keeps writing heartbeats after the agent has reported
-# success. While the second attempt fails, qdiskd on node 3 starts a new incarnation without a
-# reboot, which must not count as fencing.
-node_is_fenced_again_after_agent_falsely_reports_success() {
+# success. qdiskd on node 3 then starts a new incarnation without a reboot, which must not count as
+# fencing.
+node_resets_itself_after_agent_falsely_reports_success() {
 	local since
 	since=$(rig_now)
 	lun_path 3 stale r
 	await 90 false_success_is_detected
-	await 90 node_died 3 "$since" power
-	diag "dead $(ms_between "$since" "$(died_at 3 "$since")") ms after the request that was lied about"
-	log_contains 1 "output: outlet is busy"
-	await 15 log_contains 1 "fence n3 dev 0.0 agent fence_liar result: success"
-	await 60 status_is 1 '.fencing | length' 0
+	steadily 5 lied_once
+	lun_path 3 ok
+	await 90 node_died 3 "$since" reboot
+	lied_once
 }
+lied_once() { [ "$(wc -l < "$RIG_ST/lied")" = 1 ]; }
 
 # Request fencing and succeed if the master detects the false report. The caller repeats this, as
 # Pacemaker repeats a failed request, because two races can prevent the detection. The victim may
@@ -157,7 +152,7 @@ node_is_fenced_again_after_agent_falsely_reports_success() {
 false_success_is_detected() {
 	: > "$RIG_ST/lied"
 	node_exec 1 timeout 20 "$RIG_BUILD/fence_qdisk" -o off -n n3 || :
-	log_contains 1 "node n3 is still writing heartbeats although it was reported as fenced; fencing it again"
+	await 5 log_contains 1 "false success: node n3 kept running after it was reported as fenced by liar"
 }
 
 # Only qdiskd is stalled. The node is fabric-fenced and keeps running. It must regain access to
@@ -198,6 +193,6 @@ await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 scenario broken_fence_device_is_reported_before_it_is_needed
 scenario unresponsive_fence_device_is_reported_on_every_node
 scenario agent_of_debian_cuts_the_power_over_ipmi
-scenario node_is_fenced_again_after_agent_falsely_reports_success
+scenario node_resets_itself_after_agent_falsely_reports_success
 scenario fabric_fenced_node_is_unfenced_only_after_reboot
 tap_done

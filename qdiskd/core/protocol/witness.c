@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The quorum disk as the second witness of a fencing.
+ *
+ * No incarnation outlives a loss of power. If one that predates an operation writes after its success,
+ * that success was false, and the node's services may be starting elsewhere. The node is then evicted
+ * as fenced, which makes it reset itself, and counts as fenced once it has stopped writing. Another
+ * attempt would only switch the wrong machine again.
+ *
+ * This file judges the evidence. qdiskd/core/protocol/fence.c applies a success, and
+ * qdiskd/core/protocol/eviction.c writes the notice. See qdisk-protocol(7), "False successes". */
+#include "internal.h"
+
+/* A fencer that has just started, or has just met another one, may need this long to learn which
+ * operations are under way. It is also longer than a node counts as just booted. */
+#define FENCERS_AGREE_MS 10000u
+
+/* No operation that such a fencer has overlooked is assumed to last longer. This is twice Pacemaker's
+ * default timeout. */
+#define OPERATION_MAX_MS 120000u
+
+/* ---- Reports ---- */
+
+/* Watch the peer's incarnation after a success. Several reports of one operation share one watch. */
+static struct qd_witness *watch_begin(struct qd_peer *m, uint64_t began_ms, uint64_t ended_ms)
+{
+	struct qd_witness *w = &m->witness;
+
+	if (!w->ended_ms || w->settled)
+		*w = (struct qd_witness){ .began_ms = began_ms, .ended_ms = ended_ms };
+	return w;
+}
+
+/* Return true if the operation cannot have cut the power before the peer's incarnation began. A slow
+ * agent may report its success when the node has already booted, and fence_qdisk answers a repeated
+ * request with a success if the node has just booted. */
+static bool incarnation_predates(const struct qd_state *s, const struct qd_peer *m,
+				 const struct qd_fence_news *news)
+{
+	if (!m->incarnation_ms || m->incarnation_ms + FENCERS_AGREE_MS > news->began_after_ms)
+		return false;
+	if (m->incarnation_ms + OPERATION_MAX_MS <= news->heard_ms)
+		return true;
+	return news->listening_ms + FENCERS_AGREE_MS <= news->began_after_ms &&
+	       s->membership.grown_ms + FENCERS_AGREE_MS <= news->began_after_ms;
+}
+
+void qd_hear_of_fencing(struct qd_state *s, const struct qd_fence_news *news)
+{
+	struct qd_witness *w;
+	struct qd_peer *m;
+
+	if (!qd_has(peers(s), news->node))
+		return;
+	m = peer_mut(s, news->node);
+	if (!incarnation_predates(s, m, news))
+		return;
+
+	/* An administrator may rightly confirm a running node that cannot have started a service. */
+	if (news->confirmed && !(m->block.ext.flags & QD_EXT_WAS_QUORATE))
+		return;
+	w = watch_begin(m, news->began_after_ms, news->heard_ms);
+	w->predates = true;
+	w->by_device |= !news->confirmed;
+}
+
+bool witness_accepts(struct qd_state *s, uint32_t id, const struct qd_input *in)
+{
+	struct qd_peer *m = peer_mut(s, id);
+	const bool is_own = qd_peer_being_fenced(m);
+	struct qd_witness *w;
+
+	if (in->confirmed) {
+		witness_forget(m);
+		return true;
+	}
+	w = watch_begin(m, is_own ? m->fence_began_ms : in->now_ms, in->now_ms);
+	w->first_hand |= in->first_hand;
+
+	/* fence_qdisk and fence_node name the incarnation that was running when they began. */
+	w->by_device |= in->first_hand || !is_own;
+	w->predates |= w->by_device;
+	if (qd_has(s->distrusted, id))
+		witness_withhold(m, in->now_ms);
+	return !w->withheld;
+}
+
+void qd_distrust(struct qd_state *s, uint32_t id, bool distrusted)
+{
+	if (!qd_has(peers(s), id) || qd_has(s->distrusted, id) == distrusted)
+		return;
+	s->distrusted ^= qd_bit(id);
+
+	/* The corrected device gets an attempt of its own. */
+	if (!distrusted && peer_of(s, id)->witness.withheld)
+		witness_forget(peer_mut(s, id));
+}
+
+/* ---- The evidence ---- */
+
+/* Return true if the peer was using the disk when the operation began, so that its silence is news. */
+static bool wrote_since_operation_began(const struct qd_peer *m)
+{
+	return m->witness.began_ms && m->heartbeat_after_ms >= m->witness.began_ms;
+}
+
+/* Return true if only the word of a distrusted device says that the peer has stopped. A node that may
+ * be in outage mode is silent whether it runs or not. */
+static bool lacks_witness(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (!qd_has(s->distrusted, id))
+		return false;
+	if (disk_is_lost(s) || !m->readable)
+		return true;
+	return qd_has(qd_outage_blockers(s), id) && !wrote_since_operation_began(m);
+}
+
+/* Count what the peer has written since the first read that began after the success. That read may
+ * show anything from before the loss of power, and one write may still have been on its way. */
+static void writes_count(struct qd_state *s, uint32_t id, bool reset_recorded, uint64_t now_ms,
+			 struct qd_actions *out)
+{
+	struct qd_peer *m = peer_mut(s, id);
+	struct qd_witness *w = &m->witness;
+	const bool resets_now = reset_recorded && !w->has_reset;
+
+	w->has_reset = reset_recorded;
+	if (!w->was_read) {
+		w->was_read = true;
+		return;
+	}
+	if (m->new_heartbeat) {
+		w->heartbeats += w->heartbeats < UINT32_MAX;
+		if (w->heartbeats == 1 || peer_fenced(m))
+			fence_disproved(s, id, now_ms);
+	}
+	if (w->reported || !w->by_device || (w->heartbeats < 2 && !resets_now))
+		return;
+	w->reported = true;
+	s->distrusted |= qd_bit(id);
+	logmsg_add(out, QD_LOGMSG_FENCE_FALSE_SUCCESS, id, 0, 0);
+}
+
+/* Return true if the peer fell silent during the operation. After the success, or with a record of a
+ * reset, it may have stopped by itself. */
+static bool device_has_stopped_it(const struct qd_state *s, const struct qd_peer *m)
+{
+	const struct qd_witness *w = &m->witness;
+
+	if (!w->by_device || w->has_reset || (m->block.ext.flags & QD_EXT_LEAVING))
+		return false;
+	return wrote_since_operation_began(m) &&
+	       m->last_heartbeat_ms + 2 * peer_interval_ms(m, &s->params) <= w->ended_ms;
+}
+
+/* Return true if a silence of the peer would not show that it has lost power or obeyed its eviction. */
+static bool ignores_fencing(const struct qd_state *s, const struct qd_peer *m)
+{
+	const struct qd_witness *w = &m->witness;
+
+	if (w->has_reset)
+		return false;
+	if (m->block.ext.flags & QD_EXT_LEAVING)
+		return true;
+	return m->heartbeat_after_ms >
+	       w->withheld_ms + advertised_timings(m, &s->params).heartbeat_timeout_ms;
+}
+
+/* ---- The verdict ---- */
+
+/* Give up a withheld success, so that the ordinary rules fence the peer again. */
+static void success_drop(struct qd_witness *w)
+{
+	w->withheld = false;
+	w->settled = true;
+}
+
+/* The peer has stopped writing. Return true if a withheld success counts now. */
+static bool silence_judge(struct qd_state *s, uint32_t id, struct qd_actions *out)
+{
+	struct qd_peer *m = peer_mut(s, id);
+	const bool counts = m->witness.withheld && !ignores_fencing(s, m);
+
+	if (qd_has(s->distrusted, id) && device_has_stopped_it(s, m)) {
+		s->distrusted &= ~qd_bit(id);
+		logmsg_add(out, QD_LOGMSG_FENCE_TRUSTED, id, 0, 0);
+	}
+	success_drop(&m->witness);
+	m->witness.first_hand |= m->witness.predates && wrote_since_operation_began(m);
+	return counts;
+}
+
+bool witness_update(struct qd_state *s, uint32_t id, const struct qd_input *in,
+		    struct qd_actions *out)
+{
+	struct qd_peer *m = peer_mut(s, id);
+	struct qd_witness *w = &m->witness;
+
+	if (!w->ended_ms || in->cycle_start_ms < w->ended_ms)
+		return false;
+	if (m->readable)
+		writes_count(s, id, in->slots[id - 1].self_fenced, in->now_ms, out);
+	if (w->settled || lacks_witness(s, id))
+		return false;
+	if (m->readable && !peer_still_writes(s, m))
+		return silence_judge(s, id, out);
+
+	/* The disk will not decide, and no device is known to be at fault. */
+	if (w->withheld && !qd_has(s->distrusted, id) &&
+	    (m->readable ? ignores_fencing(s, m) : m->dead))
+		success_drop(w);
+	return false;
+}
+
+bool qd_success_is_unproven(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (m->witness.withheld)
+		return lacks_witness(s, id);
+	return m->survived_fencing && qd_has(s->distrusted, id) && !peer_fenced(m);
+}

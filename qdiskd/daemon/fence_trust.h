@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Keep the protocol's distrust of fence devices across restarts, and end it when a device is changed.
+ * The protocol decides which devices deserve it; see qdiskd/core/protocol/witness.c. */
+#ifndef QD_DAEMON_FENCE_TRUST_H
+#define QD_DAEMON_FENCE_TRUST_H
+
+#include "daemon/status/server.h"
+#include "io/fence/task.h"
+#include "qd_eventlog.h"
+
+struct daemon;
+
+/** What is known of the peers' fence devices. Arrays are at [node ID - 1]. All zero is the initial state. */
+struct fence_trust {
+	qd_mask powered_off; /* the nodes for which a success of Pacemaker means a loss of power */
+	char devices[QD_NODE_MAX][STATUS_DEVICES_LEN]; /* their names, such as "a or b"; or "" */
+	qd_mask recorded;  /* the nodes for which a file records a false success that applies */
+	qd_mask unchecked; /* those whose file has not been compared with the devices yet */
+	qd_mask due;	   /* the nodes whose devices may have changed since they were examined */
+	uint32_t resets,
+		devices_digest; /* fence_monitor.resets and the survey's digest, as last seen */
+
+	struct fence_helper helper;
+	uint32_t node;	     /* the node for which the helper runs, or has run last */
+	bool was_distrusted; /* the protocol's opinion of that node when the helper was started */
+	uint64_t retry_ms[QD_NODE_MAX]; /* after a failure, no helper is started before this time */
+};
+
+/** Distrust the devices for which an earlier daemon has left a record. Call this once, at startup and
+ * after qd_engine_init(). It blocks on the local file system. */
+void fence_trust_begin(struct daemon *d);
+
+/** Start a helper if a record must be written or removed, or if devices may have changed. Call this at
+ * each tick. */
+void fence_trust_tick(struct daemon *d);
+
+/**
+ * Append " by " and the names of a peer's fence devices to a message, if they are known.
+ *
+ * @param text, size  a NUL-terminated text in a buffer of `size` bytes; it is truncated to fit
+ * @return the detail of the event "false-success", which locates the names
+ */
+struct qd_event_detail fence_trust_name_devices(const struct fence_trust *trust, uint32_t id,
+						char *text, size_t size);
+
+#endif

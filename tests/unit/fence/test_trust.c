@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Tests of qdiskd/io/fence/trust.c: when the record of a false success applies to a node's devices. */
+#include "agent_fixture.h"
+
+#include "io/fence/trust.h"
+
+#define BMC(id, ip)   DEVICE(id, "fence_test", NVPAIR("pcmk_host_list", "n2") NVPAIR("ip", ip))
+#define OTHER_BMC(ip) DEVICE("other", "fence_test", NVPAIR("pcmk_host_list", "n1") NVPAIR("ip", ip))
+#define FOR_N2(agent) DEVICE("second", agent, NVPAIR("pcmk_host_list", "n2"))
+
+static void answers(enum fence_outcome (*task)(struct fence_session *s), const char *expected)
+{
+	notes[0] = '\0';
+	is(task(session_for(2)), FENCE_SUCCEEDED);
+	has(notes, expected);
+}
+
+static void with_devices(const char *devices, const char *expected)
+{
+	cib_write("", devices);
+	answers(fence_trust_review, expected);
+}
+
+static void trusted(void)
+{
+	agents_setup();
+	plan(&config, 2, "-");
+	with_devices(BMC("bmc", "a") OTHER_BMC("b"), "1 0 bmc\n");
+}
+
+static void revoked(void)
+{
+	trusted();
+	answers(fence_trust_revoke, "1 1 bmc\n");
+}
+
+CASE(record_ends_with_a_changed_parameter, revoked, with_devices(BMC("bmc", "c"), "1 0 bmc\n"))
+CASE(record_ends_with_a_real_fencing, revoked, answers(fence_trust_restore, "1 0 bmc\n"),
+     answers(fence_trust_review, "1 0 bmc\n"))
+CASE(record_outlasts_a_change_of_another_nodes_device, revoked,
+     with_devices(BMC("bmc", "a") OTHER_BMC("c"), "1 1 bmc\n"))
+CASE(record_outlasts_a_new_name_and_a_further_device, revoked,
+     with_devices(BMC("new", "a") BMC("pdu", "d"), "1 1 bmc\n"))
+CASE(record_applies_again_when_the_device_is_back, revoked, with_devices("", "0 0 \n"),
+     with_devices(BMC("bmc", "a"), "1 1 bmc\n"))
+CASE(unreadable_cib_gives_no_answer, revoked, file("cib.xml", 0644, "<cib"),
+     is(fence_trust_review(session_for(2)), FENCE_FAILED))
+
+TEST(record_covers_the_devices_of_cluster_conf, agents_setup)
+{
+	plan(&config, 2, "port=1");
+	answers(fence_trust_revoke, "0 1 ");
+	answers(fence_trust_review, "0 1 ");
+	memset(&config.node[0], 0, sizeof(config.node[0]));
+	config.node_count = 0;
+	plan(&config, 2, "port=2");
+	answers(fence_trust_review, "0 0 ");
+}
+
+/* After these, a node may rightly keep running. */
+CASE(storage_fencing_claims_no_loss_of_power, trusted,
+     with_devices(BMC("bmc", "a") FOR_N2("fence_scsi"), "0 0 bmc or second\n"))
+CASE(sbd_claims_no_loss_of_power, trusted, with_devices(FOR_N2("fence_sbd"), "0 0 second\n"))
+CASE(unknown_agent_claims_no_loss_of_power, trusted,
+     with_devices(FOR_N2("fence_unheard_of"), "0 0 second\n"))
+CASE(watchdog_claims_no_loss_of_power, trusted,
+     cib_write(NVPAIR("have-watchdog", "true"), BMC("bmc", "a")),
+     answers(fence_trust_review, "0 0 bmc\n"))
