@@ -130,8 +130,7 @@ static bool is_hang_before_death(const struct incident *i, const struct cause *c
 /* Return true if the incident is about fencing, but not of a node that was lost with this fault. */
 static bool is_unrelated_to_fencing(const struct incident *i, const struct cause *c)
 {
-	const qd_mask fenced =
-		incident_nodes(i, EVENT_NODE_FENCED | EVENT_FENCING_FAILED | EVENT_SELF_FENCED);
+	const qd_mask fenced = incident_nodes(i, FENCED | EVENT_FENCING_FAILED | EVENT_SELF_FENCED);
 
 	for_each_event (e, i) {
 		if (event_losses(e) & fenced & c->nodes)
@@ -388,7 +387,7 @@ static const struct timeline_event *unexplained_loss(const struct incident *i,
 	/* A partition explains that a node is fenced, but not that it fails. Pacemaker fences without
 	 * telling qdiskd, which finds the node dead first and learns of the fencing afterward. */
 	if (qd_has(causes_nodes(all, CAUSE_PARTITION), id)) {
-		const bool removed = incident_event(i, id, EVENT_NODE_FENCED) ||
+		const bool removed = incident_event(i, id, FENCED) ||
 				     (verdict && !event_is(verdict, EVENT_NODE_DEAD));
 
 		return outage || removed ? NULL : silence;
@@ -439,6 +438,27 @@ static bool ended_together(const struct incident *i, qd_mask nodes)
 	return true;
 }
 
+/*
+ * Return the event of a fencing that Pacemaker began before the node was lost, so that it was the cause
+ * of that loss; or NULL. After a failure, Pacemaker begins only when corosync has dropped the node.
+ */
+static const struct timeline_event *pacemakers_wish(const struct incident *i, uint32_t id,
+						    const struct timeline_event *loss)
+{
+	const struct timeline_event *e = incident_event(i, id, EVENT_PACEMAKER_FENCED);
+	const uint64_t loss_ms = timeline_event_start_ms(loss);
+
+	if (!e || e == loss)
+		return e;
+	if (!e->data.detail.age_ms || !(event_is(loss, SILENCE) || qd_has(loss->left, id)))
+		return NULL;
+	for_each_event (o, i) {
+		if (qd_has(o->left, id) && o->at_ms < timeline_event_start_ms(e) + TOLERANCE_MS)
+			return NULL;
+	}
+	return timeline_event_start_ms(e) <= loss_ms + HEARTBEAT_PRECISION_MS ? e : NULL;
+}
+
 static void add_unexplained(const struct incident *i, qd_mask explained, struct causes *all)
 {
 	struct cause blackout = { .kind = CAUSE_BLACKOUT, .guess = true };
@@ -464,9 +484,12 @@ static void add_unexplained(const struct incident *i, qd_mask explained, struct 
 	}
 	for_each_node (id, blackout.nodes) {
 		struct cause c = { .nodes = qd_bit(id), .event = unexplained_loss(i, all, id) };
+		const struct timeline_event *wish = pacemakers_wish(i, id, c.event);
+
+		c.event = wish ? wish : c.event;
 
 		/* No failure precedes the request in Pacemaker's startup fencing. */
-		if (event_is(c.event, EVENT_FENCE_REQUESTED))
+		if (wish || event_is(c.event, EVENT_FENCE_REQUESTED))
 			c.kind = CAUSE_FENCE_REQUEST;
 		add(all, c);
 	}

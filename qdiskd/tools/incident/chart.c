@@ -2,6 +2,7 @@
 /* Draws the timeline of the HTML report as SVG, with one horizontal lane per node. */
 #include "chart.h"
 
+#include "incident.h"
 #include "node_state.h"
 #include "tools/client/text.h"
 
@@ -78,7 +79,7 @@ static void lane_conditions(const struct lane *l)
 		}
 	}
 	for (const struct timeline_event *e = s->event; e < s->event + s->count; e++) {
-		if (e->data.node == l->node && event_is(e, EVENT_NODE_FENCED | EVENT_SELF_FENCED))
+		if (e->data.node == l->node && event_is(e, FENCED | EVENT_SELF_FENCED))
 			draw_span(l, &fenced, e->at_ms, e->at_ms + (l->to_ms - l->from_ms) / 100);
 	}
 }

@@ -25,6 +25,7 @@
 	X(EVENT_DISK_LOST_FOR_ALL, "disk-lost-for-all") \
 	X(EVENT_DISK_SLOW, "disk-slow")                 \
 	X(EVENT_DISK_SPLIT, "disk-split")               \
+	X(EVENT_FALSE_SUCCESS, "false-success")         \
 	X(EVENT_FENCE_CONFIRMED, "fence-confirmed")     \
 	X(EVENT_FENCE_REPORTED, "fence-reported")       \
 	X(EVENT_FENCE_REQUESTED, "fence-requested")     \
@@ -41,6 +42,7 @@
 	X(EVENT_NODE_FENCED, "node-fenced")             \
 	X(EVENT_NODE_TIMED_OUT, "node-timed-out")       \
 	X(EVENT_OUTAGE_ENDED, "outage-ended")           \
+	X(EVENT_PACEMAKER_FENCED, "pacemaker-fenced")   \
 	X(EVENT_QUORUM_LOST, "quorum-lost")             \
 	X(EVENT_REJOINING, "rejoining")                 \
 	X(EVENT_SELF_FENCED, "self-fenced")             \

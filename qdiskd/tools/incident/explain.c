@@ -21,7 +21,7 @@
 #define TIME(i, at_ms)	time_text(i, at_ms, (char[TOOL_TIME_LEN]){ 0 })
 #define START(i, event) TIME(i, timeline_event_start_ms(event))
 
-#define FENCING (EVENT_NODE_FENCED | EVENT_FENCING_FAILED | EVENT_SELF_FENCED)
+#define FENCING (FENCED | EVENT_FENCING_FAILED | EVENT_SELF_FENCED)
 
 /* Each title is followed by the names of the nodes. */
 static const struct {
@@ -60,14 +60,18 @@ static const char *time_text(const struct incident *i, uint64_t at_ms, char text
 
 /*
  * Return true if the event shows that a node was really fenced. qdiskd also records "node-fenced"
- * for an administrator's confirmation, which is valid until the node starts again.
+ * for an administrator's confirmation, which is valid until the node starts again, and for a node that
+ * has stopped after a false success.
  */
 static bool is_real_fencing(const struct incident *i, const struct timeline_event *fencing)
 {
 	bool confirmed = false;
 
-	if (!event_is(fencing, EVENT_NODE_FENCED))
+	if (!event_is(fencing, FENCED) ||
+	    incident_event(i, fencing->data.node, EVENT_FALSE_SUCCESS))
 		return false;
+	if (event_is(fencing, EVENT_PACEMAKER_FENCED))
+		return true;
 	for_each_event (e, i) {
 		if (e->data.node != fencing->data.node)
 			continue;
@@ -146,11 +150,16 @@ uint64_t incident_title(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 	const qd_mask fenced = newly_fenced ? newly_fenced : fenced_nodes(i);
 	const qd_mask failed = incident_nodes(i, EVENT_FENCING_FAILED),
 		      reset = incident_nodes(i, EVENT_SELF_FENCED);
+	const qd_mask survived = incident_nodes(i, EVENT_FALSE_SUCCESS);
 	const struct timeline_event *named;
 	const struct cause *c;
 	struct causes all;
 
 	text[0] = '\0';
+	if (survived) {
+		ADD(text, "Fencing of %s reported a false success", NAMES(i, survived));
+		return incident_event(i, qd_lowest(survived), EVENT_FALSE_SUCCESS)->at_ms;
+	}
 	causes_find(i, &all);
 	c = main_cause(&all);
 	if (c->kind == CAUSE_BLACKOUT || !(fenced | failed | reset) ||
@@ -337,6 +346,12 @@ static void explain_request(const struct incident *i, const struct cause *c, cha
 {
 	const struct timeline_event *e = c->event;
 
+	if (event_is(e, EVENT_PACEMAKER_FENCED)) {
+		ADD(text,
+		    " Pacemaker began to fence %s at about %s, for a reason of its own or on request.",
+		    NAMES(i, c->nodes), START(i, e));
+		return;
+	}
 	if (event_is(e, EVENT_FENCE_REQUESTED))
 		ADD(text, " Pacemaker, or another caller of fence_qdisk, asked %s to fence",
 		    NAME(i, e->data.writer));
@@ -453,8 +468,23 @@ static void describe_quorum_loss(const struct incident *i, uint32_t id, qd_mask 
 		    (e->left || event_is(e, EVENT_QUORUM_LOST)))
 			lost = e;
 	}
-	if (lost && !(kept && incident_event(i, id, EVENT_LAST_HEARTBEAT | EVENT_NODE_FENCED)))
+	if (lost && !(kept && incident_event(i, id, EVENT_LAST_HEARTBEAT | FENCED)))
 		ADD(text, " %s lost quorum at %s.", NAME(i, id), TIME(i, lost->at_ms));
+}
+
+static void describe_false_success(const struct incident *i, const struct timeline_event *e,
+				   char *text)
+{
+	const struct qd_event_detail *detail = &e->data.detail;
+
+	ADD(text, " %s was reported as fenced", NAME(i, e->data.node));
+
+	/* The offset comes from the disk, and must not lead past the end of the text. */
+	if (detail->command_length)
+		ADD(text, " by %.*s", detail->command_length,
+		    e->data.text + strnlen(e->data.text, detail->command_offset));
+	ADD(text, ", but kept running, as %s saw at %s.", NAME(i, e->data.writer),
+	    TIME(i, e->at_ms));
 }
 
 /* Describe what the other nodes did to a node. Of repeated attempts, only the first is mentioned. */
@@ -462,7 +492,9 @@ static void describe_removal(const struct incident *i, uint32_t id, char *text)
 {
 	const struct timeline_event *fenced = first_fencing(i, id), *e;
 
-	if ((e = incident_event(i, id, EVENT_FENCING_FAILED)))
+	if ((e = incident_event(i, id, EVENT_FALSE_SUCCESS)))
+		describe_false_success(i, e, text);
+	else if ((e = incident_event(i, id, EVENT_FENCING_FAILED)))
 		ADD(text, " %s failed to fence %s at %s.", NAME(i, e->data.writer), NAME(i, id),
 		    TIME(i, e->at_ms));
 	else if (!fenced && !has_left(i, id) && (e = incident_event(i, id, EVENT_NODE_EVICTED)))
@@ -635,7 +667,12 @@ void incident_explain(const struct incident *i, char text[INCIDENT_TEXT_LEN])
 		ADD(text, "\nEffect:%s", effects);
 	ADD(text, "\nAction:");
 	advise(i, cause_to_remedy(&all), text);
-	if (incident_nodes(i, EVENT_FENCING_FAILED) & ~fenced_nodes(i))
+	if (incident_nodes(i, EVENT_FALSE_SUCCESS))
+		ADD(text,
+		    " Correct the fence device of %s, check which machine it has switched, and "
+		    "check the data of any service that may have run twice.",
+		    NAMES(i, incident_nodes(i, EVENT_FALSE_SUCCESS)));
+	else if (incident_nodes(i, EVENT_FENCING_FAILED) & ~fenced_nodes(i))
 		ADD(text, " Test the fence devices with `qdisk-tool test-fence`.");
 	ADD(text, "\n");
 }

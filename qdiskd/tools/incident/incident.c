@@ -87,7 +87,7 @@ static void health_update(struct health *h, const struct timeline *s, uint32_t a
 	assert(writer <= QD_NODE_MAX);
 	h->running = running_after(h->running, e);
 	h->missed_by[writer - 1] = (h->missed_by[writer - 1] | event_losses(e)) & ~event_returns(e);
-	if (event_is(e, EVENT_NODE_FENCED | EVENT_STOPPING))
+	if (event_is(e, FENCED | EVENT_STOPPING))
 		h->gone |= qd_bit(e->data.node);
 	h->gone &= ~event_returns(e);
 	if (event_is(e, EVENT_STARTED)) {
@@ -313,7 +313,7 @@ static void incident_extend(struct grouping *g, uint32_t at)
 	}
 	g->lost |= event_losses(e);
 	g->may_be_fenced |= event_is(e, EVENT_NODE_TIMED_OUT) ? e->left : event_losses(e);
-	g->had_removal |= event_is(e, EVENT_NODE_FENCED | EVENT_STARTED);
+	g->had_removal |= event_is(e, FENCED | EVENT_STARTED);
 }
 
 static void track_nodes(struct grouping *g, const struct timeline *s, uint32_t at)
@@ -409,7 +409,7 @@ qd_mask incident_lost_earlier(const struct incident *i)
 	for (const struct timeline_event *e = i->timeline->event; e <= &i->timeline->event[i->last];
 	     e++) {
 		nodes &= ~(event_returns(e) | qd_bit(e->data.writer));
-		if (e < first && event_is(e, SILENCE | EVENT_NODE_FENCED))
+		if (e < first && event_is(e, SILENCE | FENCED))
 			nodes |= qd_bit(e->data.node);
 	}
 	return nodes;

@@ -11,10 +11,13 @@
 /** The events that show that a node's heartbeats have ended without a clean stop. */
 #define SILENCE (EVENT_LAST_HEARTBEAT | EVENT_NODE_DEAD | EVENT_NODE_TIMED_OUT)
 
+/** The events that report a successful fencing. */
+#define FENCED (EVENT_NODE_FENCED | EVENT_PACEMAKER_FENCED)
+
 /** The events that show that the cluster has removed a node, or has tried to. */
-#define REMOVAL                                                                                  \
-	(EVENT_NODE_EVICTED | EVENT_FENCING_DECIDED | EVENT_NODE_FENCED | EVENT_FENCING_FAILED | \
-	 EVENT_FENCE_REPORTED | EVENT_FENCE_CONFIRMED)
+#define REMOVAL                                                                       \
+	(EVENT_NODE_EVICTED | EVENT_FENCING_DECIDED | FENCED | EVENT_FENCING_FAILED | \
+	 EVENT_FENCE_REPORTED | EVENT_FENCE_CONFIRMED | EVENT_FALSE_SUCCESS)
 
 /** A run of consecutive events that starts with a failure. It points into its timeline. */
 struct incident {

@@ -123,23 +123,20 @@ DISK_CAUSES='partition|disk-access|disk-outage|disk-slow'
 STOP_CAUSES='stop|cluster-stop|corosync'
 
 # cause_of FAULT: print the cause that 'qdisk-tool why' must report, as truth_expect takes it.
-# "unknown" is right only if no running qdiskd can have recorded the cause. qdiskd sees Pacemaker's
-# requests only if they go through fence_qdisk, as they do with cluster.conf.
+# "unknown" is right only if no running qdiskd can have recorded the cause.
 cause_of() {
-	local request=unknown
-	! has_cluster_conf || request=fence-request
 	case $1 in
 	short_pause) echo 'stall|unknown?' ;;
 	short_cable_with_disk | lost_disk | link_to_room_*) echo "$DISK_CAUSES|unknown?" ;;
 	cable_with_disk | *switch_with_disk) echo "$DISK_CAUSES|unknown" ;;
-	quick_reboot) echo "unknown|$request" ;;
+	quick_reboot) echo 'unknown|fence-request' ;;
 	last_qdiskd_* | rolling_reboot) echo "$STOP_CAUSES" ;;
 	*power* | pause) echo unknown ;;
 	request_without_qdiskd* | request_with_hung_qdiskd* | request_after_disk_loss) echo 'fence-request|unknown' ;;
 	pause_*) echo stall ;;
 	corosync) echo corosync ;;
-	pacemaker | failed_stop | request) echo "$request" ;;
-	controller) echo "$request?" ;; # Pacemaker may recover without fencing
+	pacemaker | failed_stop | request) echo fence-request ;;
+	controller) echo 'fence-request?' ;; # Pacemaker may recover without fencing
 	*) echo partition ;;
 	esac
 }

@@ -1240,3 +1240,51 @@ TEST(loss_of_corosync_refers_to_the_fencing_history, pair)
 	assert_causes(3, "corosync");
 	has(text, "stonith_admin --history");
 }
+
+/* ---- Fencing that only Pacemaker wanted ---- */
+
+TEST(fencing_after_a_clean_stop_is_no_clean_stop, pair)
+{
+	put(100, 2, "stopping", 2);
+	heartbeats_until(100, 2);
+	membership(101, 1, 1, true);
+	put(106, 1, "pacemaker-fenced", 2)->age_ms = 4000;
+	assert_causes(1, "stop+fence-request");
+	has(title, "n2 was fenced");
+	lacks(text, "Action: None");
+}
+
+TEST(fencing_that_began_before_the_silence_is_its_cause, pair)
+{
+	dies(102, 2, 1);
+	put(105.5, 1, "pacemaker-fenced", 2)->age_ms = 5500;
+	membership(108, 1, 1, true);
+	assert_causes(1, "fence-request");
+	has(text, "Pacemaker began to fence n2 at about 22:15:00");
+}
+
+TEST(fencing_that_began_after_the_silence_is_not_its_cause, pair)
+{
+	dies(100, 2, 1);
+	membership(106, 1, 1, true);
+	put(110, 1, "pacemaker-fenced", 2)->age_ms = 4100;
+	assert_causes(1, "unknown");
+	has(title, "n2 was fenced");
+}
+
+TEST(false_success_is_no_fencing_and_names_the_device, pair)
+{
+	membership(100, 1, 1, true);
+	membership(100, 2, 2, false);
+	put(104, 1, "pacemaker-fenced", 2)->age_ms = 3000;
+	put(105, 2, "self-fenced", 2);
+	heartbeats_until(105, 2);
+	(void)snprintf(state[0].text, sizeof(state[0].text), "by bmc2");
+	*put(105.2, 1, "false-success", 2) =
+		(struct qd_event_detail){ .command_offset = 3, .command_length = 4 };
+	put(106, 1, "node-fenced", 2);
+	assert_causes(1, "partition");
+	has(title, "Fencing of n2 reported a false success");
+	has(text, "n2 was reported as fenced by bmc2, but kept running");
+	lacks(text, "was fenced");
+}
