@@ -3,7 +3,7 @@
  * The state of the local corosync, as last observed by the adapter in qdiskd/io/corosync/. The
  * engine passes a snapshot of it to every step of the protocol.
  *
- * The daemons send three kinds of message over CPG:
+ * Besides their settings, the daemons send three kinds of message over CPG:
  *   - an echo proves to its sender that a vote has been or can be delivered
  *     (qdiskd/io/corosync/echo.h).
  *     It also tells the other daemons that the sender is running, and which quorum disk it uses. Each
@@ -17,6 +17,7 @@
 #define QD_COROSYNC_H
 
 #include "qd_format.h"
+#include "qd_race.h"
 
 /**
  * A snapshot of corosync's state. While the daemon is not connected, all fields are 0 except
@@ -108,6 +109,8 @@ struct qd_corosync {
 	 * the current membership; 0 if there is none. The ack itself was given at some later
 	 * time. */
 	uint64_t liveness_acked_ms;
+	/* The race timings in the settings that the daemons exchange; see daemon/monitor_cluster.c. */
+	struct qd_announced announced;
 };
 
 #endif

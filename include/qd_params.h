@@ -214,10 +214,17 @@ static inline uint64_t qd_vote_expiry_wait_ms(const struct qd_params *params)
 	       2u * (uint64_t)params->timings.interval_ms;
 }
 
-/** Return the time between the chances of the two nodes of a pair to fence without the disk, in ms. */
-static inline uint64_t qd_race_round_ms(const struct qd_params *p)
+/** The time allowed for the login to a BMC and its cutting the power. */
+#define QD_FENCE_DEVICE_MS 15000u
+
+/**
+ * Get the default fence_delay for devices without a delay of their own.
+ *
+ * @return QD_FENCE_DEVICE_MS plus a margin for a delayed write, token + consensus, in milliseconds
+ */
+static inline uint64_t qd_least_default_fence_delay_ms(const struct qd_params *params)
 {
-	return (uint64_t)p->fence_delay_ms + p->token_ms / 2;
+	return (uint64_t)QD_FENCE_DEVICE_MS + params->token_ms + params->consensus_ms;
 }
 
 /**

@@ -85,6 +85,7 @@ static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 
 	cs_get_state(d->cs, now_ms, &d->cs_state);
 	*ret_cs = d->cs_state;
+	ret_cs->announced = d->cluster_monitor.announced;
 }
 
 static void op_vote(void *ctx, uint64_t seq, struct qd_ring_id ring, bool cast,

@@ -91,12 +91,16 @@ void problems_log(struct daemon *d, uint64_t now_ms)
  * that 0 means "not reported". Append new values at the end, for compatibility between versions.
  */
 static const char *const value_name[] = {
-	"token",	"votes",	"expected_votes", "interval",	   "tko",
-	"tko_up",	"upgrade_wait", "master_wait",	  "path_timeout",  "timeout",
-	"sync_timeout", "min_score",	"heuristics",	  "master_wins",   "reboot",
-	"allow_kill",	"outage_mode",	"fencing",	  "wait_for_last", "startup_fence_delay",
+	"token",	"votes",	   "expected_votes", "interval",      "tko",
+	"tko_up",	"upgrade_wait",	   "master_wait",    "path_timeout",  "timeout",
+	"sync_timeout", "min_score",	   "heuristics",     "master_wins",   "reboot",
+	"allow_kill",	"outage_mode",	   "fencing",	     "wait_for_last", "startup_fence_delay",
+	"fence_delay",	"post_fail_delay", "consensus",
 };
 #define VALUES (sizeof(value_name) / sizeof(value_name[0]))
+
+/* The positions of the values that shift the race to fence. qdisk 1.0.0 sends none from FENCE_DELAY on. */
+enum value_index { TOKEN = 0, INTERVAL = 3, TKO, FENCE_DELAY = 20, POST_FAIL_DELAY, CONSENSUS };
 
 static struct cs_values values_of(const struct qd_params *p)
 {
@@ -119,7 +123,10 @@ static struct cs_values values_of(const struct qd_params *p)
 					  p->outage_mode,
 					  p->fencing,
 					  p->wait_for_last,
-					  p->startup_fence_delay_ms } };
+					  p->startup_fence_delay_ms,
+					  p->fence_delay_ms,
+					  p->post_fail_ms,
+					  p->consensus_ms } };
 
 	for (unsigned i = 0; i < VALUES; i++)
 		v.value[i]++;
@@ -141,6 +148,42 @@ void values_differ(const struct cs_values reported[QD_NODE_MAX], uint32_t self_i
 					    remote - 1, QD_NODE_TEXT(names, id));
 		}
 	}
+}
+
+static uint32_t value_of(const struct cs_values *v, enum value_index index)
+{
+	return v->value[index] - 1;
+}
+
+static struct qd_race_timings race_timings_of(const struct cs_values *v)
+{
+	return (struct qd_race_timings){
+		.fence_delay_ms = value_of(v, FENCE_DELAY),
+		.post_fail_ms = value_of(v, POST_FAIL_DELAY),
+		.token_ms = value_of(v, TOKEN),
+		.interval_ms = value_of(v, INTERVAL),
+		.heartbeat_timeout_ms = value_of(v, INTERVAL) * value_of(v, TKO),
+		.separation_ms = value_of(v, TOKEN) + value_of(v, CONSENSUS),
+	};
+}
+
+/* Sum up what these nodes have reported about the race to fence. */
+static struct qd_announced announced_by(qd_mask nodes, const struct cs_values reported[QD_NODE_MAX])
+{
+	struct qd_announced announced = { 0 };
+
+	for_each_node (id, nodes) {
+		const struct cs_values *v = &reported[id - 1];
+
+		if (!v->value[TOKEN])
+			continue;
+		announced.nodes |= qd_bit(id);
+		if (v->value[FENCE_DELAY])
+			qd_race_timings_raise(&announced.longest, race_timings_of(v));
+		else
+			announced.old |= qd_bit(id);
+	}
+	return announced;
 }
 
 /* ---- The reason of a maintenance window ---- */
@@ -178,5 +221,6 @@ void values_check(struct daemon *d)
 	cs_values(d->cs, d->params.node_id, &local, reported);
 	values_differ(reported, d->params.node_id, &d->cs_config, d->snapshot.differs,
 		      sizeof(d->snapshot.differs));
+	d->cluster_monitor.announced = announced_by(d->params.nodes, reported);
 	window_reason_learn(d, reported);
 }

@@ -22,6 +22,7 @@ struct cluster_monitor {
 	} problem[TRACKED_PROBLEMS_MAX];
 	unsigned count;
 	uint32_t window_order; /* the maintenance order that snapshot.maintenance_reason explains */
+	struct qd_announced announced; /* as of the last call to values_check() */
 };
 
 /** Record the administrator's reason for the current maintenance order. It is truncated to fit. */
@@ -31,7 +32,7 @@ void window_reason_set(struct daemon *d, const char *reason);
 void problems_log(struct daemon *d, uint64_t now_ms);
 
 /** Exchange the settings and the reason of the maintenance window with the peers, and update
- * d->snapshot.differs. */
+ * d->snapshot.differs and d->cluster_monitor.announced. */
 void values_check(struct daemon *d);
 
 /**

@@ -195,7 +195,8 @@ static bool wins_without_disk(const struct sim_world *w, const struct sim_node *
 			      const struct sim_node *victim)
 {
 	const struct qd_params *p = &by->d.engine.state.params;
-	const uint64_t delay = 1000 * (uint64_t)p->fence_delay_ms;
+	const uint64_t delay =
+		1000 * (uint64_t)(victim->is_old ? p->old_fence_delay_ms : p->fence_delay_ms);
 	const uint64_t verdict = 1000 * by->d.engine.state.enforced.eviction_timeout_ms;
 
 	if (qd_count(p->nodes) != 2 || !p->outage_mode || !qd_has(by->joined, victim->id))

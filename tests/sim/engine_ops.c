@@ -67,11 +67,34 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 	sim_disk_write(w, n, slot, copy, whole_slot ? copy + SIM_NOTICE_OFFSET : NULL, durable);
 }
 
+/* The daemons' settings arrive at once, unless corosync's traffic has stalled. */
+static struct qd_announced announced_to(const struct sim_node *n)
+{
+	struct qd_announced announced = { 0 };
+
+	if (n->is_old || n->co.lost_at || !n->cs_thread.cs.connected)
+		return announced;
+	for (uint64_t rest = n->co.machines; rest; rest &= rest - 1) {
+		const struct sim_node *from = &n->world->node[__builtin_ctzll(rest)];
+
+		if (!from->running || from->is_cman || !from->cs_thread.cs.connected)
+			continue;
+		announced.nodes |= qd_bit(from->id);
+		if (from->is_old)
+			announced.old |= qd_bit(from->id);
+		else
+			qd_race_timings_raise(&announced.longest,
+					      qd_race_timings_of(&from->d.engine.state.params));
+	}
+	return announced;
+}
+
 static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	struct sim_node *n = node_of(ctx);
 
 	*ret_cs = n->cs_thread.cs;
+	ret_cs->announced = announced_to(n);
 	if (n->co.lost_at && n->cs_thread.cs.connected &&
 	    qd_ring_id_equal(n->cs_thread.cs.ring, n->co.ring))
 		ret_cs->test_sent_ms = sim_local(n, n->co.lost_at) / 1000;

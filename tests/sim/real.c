@@ -3,7 +3,7 @@
  *
  * Two to five nodes run Pacemaker. Half of the clusters have the settings that "qdisk-tool add-disk"
  * writes. A quarter have the cluster.conf of qdisk-setup(7), and a quarter have that file with the explicit
- * timings that users bring from CMAN, and without fence_delay. The production code derives all parameters. */
+ * timings that users bring from CMAN. The production code derives all parameters. */
 #include "sim.h"
 
 /* ---- The cluster ---- */
@@ -32,7 +32,7 @@ static void config_write(struct qd_config *c, uint32_t nodes, enum style style)
 	c->outage_mode = !cluster_conf || nodes == 2;
 	c->interval_ms = classic ? 1000 : QD_UNSET;
 	c->tko = classic ? 10 : QD_UNSET;
-	c->fence_delay_ms = style == GUIDE ? 30000 : QD_UNSET;
+	c->fence_delay_ms = QD_UNSET;
 	c->votes = cluster_conf ? nodes - 1 : QD_UNSET;
 	c->reboot = cluster_conf ? 0 : QD_UNSET;
 	c->heuristic_count = cluster_conf;

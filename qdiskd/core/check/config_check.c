@@ -206,6 +206,19 @@ static void check_fence_methods(struct checker *j)
 	}
 }
 
+/* The add-disk of qdisk 1.0.0 wrote a fence_delay without a margin, and as short as 5 seconds. */
+static void check_fence_margin(struct checker *j)
+{
+	const struct qd_params *p = j->f->params;
+	const uint64_t default_ms = qd_least_default_fence_delay_ms(p);
+
+	if (j->f->config->corosync_conf_only && p->outage_mode && p->fence_delay_ms < default_ms)
+		warning(j, "fence-margin", "restore the default: qdisk-tool set fence_delay=",
+			"fence_delay is %u ms, which is shorter than the default of %llu ms, so both "
+			"sides may be fenced after a partition in outage mode",
+			p->fence_delay_ms, (unsigned long long)default_ms);
+}
+
 /* ---- Settings that are always a mistake ---- */
 
 /* Complete a remedy with the place where this cluster keeps its quorum disk settings. */
@@ -343,5 +356,6 @@ void check_configuration(const struct check_inputs *inputs, struct check_report 
 		check_ping(&j, inputs->config->heuristic[i].program);
 	check_common_mistakes(&j);
 	check_fence_methods(&j);
+	check_fence_margin(&j);
 	check_quorum_disk(&j);
 }

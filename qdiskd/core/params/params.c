@@ -515,9 +515,6 @@ static bool has_power_fencing(const struct qd_config *c)
 	return c->node_count > 0 && !has_storage_fencing(c);
 }
 
-/* The default lead in a race to fence. It covers the login to a BMC and its cutting the power. */
-#define FENCE_DELAY_DEFAULT_MS 15000u
-
 /* Return the number at the start of the text, or 0. Further digits are ignored once it is too large. */
 static uint32_t leading_number(const char *text)
 {
@@ -555,12 +552,12 @@ static uint64_t node_delay_ms(const struct qd_config *c, const struct qd_config_
 
 /* The cluster.conf of a pair often delays the fencing of one node. That must not use up the lead of the
  * node that goes first, or the two would fence each other at the same time. */
-static uint32_t fence_delay_default_ms(const struct qd_config *c)
+static uint32_t fence_delay_default_ms(const struct qd_config *c, uint64_t least_ms)
 {
-	uint64_t delay_ms = FENCE_DELAY_DEFAULT_MS;
+	uint64_t delay_ms = least_ms;
 
 	for (uint32_t i = 0; i < c->node_count; i++) {
-		const uint64_t needed_ms = FENCE_DELAY_DEFAULT_MS + node_delay_ms(c, &c->node[i]);
+		const uint64_t needed_ms = least_ms + node_delay_ms(c, &c->node[i]);
 
 		if (needed_ms > delay_ms)
 			delay_ms = needed_ms;
@@ -594,8 +591,11 @@ static void resolve_outage_mode(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
+	const uint32_t default_ms = fence_delay_default_ms(c, qd_least_default_fence_delay_ms(p));
 
-	p->fence_delay_ms = or_default(c->fence_delay_ms, fence_delay_default_ms(c));
+	p->fence_delay_ms = or_default(c->fence_delay_ms, default_ms);
+	p->old_fence_delay_ms =
+		or_default(c->fence_delay_ms, fence_delay_default_ms(c, QD_FENCE_DEVICE_MS));
 	if (!or_default(c->outage_mode, outage_mode_is_default(l)))
 		return;
 	if (!p->fencing)

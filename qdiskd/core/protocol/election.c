@@ -432,7 +432,7 @@ bool peer_may_be_fencing_us(const struct qd_state *s, uint32_t id)
 	if (!(m->block.ext.flags & QD_EXT_REQUESTS) || qd_has(s->cs.members, id) || peer_fenced(m))
 		return false;
 	return m->heartbeat_seen &&
-	       s->cycle.start_ms < m->last_heartbeat_ms + s->params.fence_delay_ms;
+	       s->cycle.start_ms < m->last_heartbeat_ms + s->outage.timings.fence_delay_ms;
 }
 
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)

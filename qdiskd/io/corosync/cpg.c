@@ -5,8 +5,8 @@
  *
  *  - echoes, whose return to the sender proves that corosync is delivering messages (echo.h);
  *  - liveness messages (liveness_msg.h);
- *  - each daemon's effective settings, so that differences can be reported, and with them the
- *    details of its status that the other nodes cannot read from the disk;
+ *  - each daemon's effective settings, so that they agree on the race and report differences,
+ *    and the details of its status that the other nodes cannot read from the disk;
  *  - test messages, which detect stalled traffic.
  *
  * Echoes rely on totem delivering all messages of one sender in the order in which they were sent,

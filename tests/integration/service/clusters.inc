@@ -139,10 +139,9 @@ GUIDE_PAGE=$RIG_DIR/../../../man/qdisk-setup.7
 # guide_timeout NAME: print the shortened value of this attribute of <totem>.
 guide_timeout() { echo $(($(sed -n "s/^  <totem.* $1=\"\([0-9]*\)\".*/\1/p" "$GUIDE_PAGE") * 3 / 10)); }
 
-# With the shortened timeouts, the default fence_delay suits the same devices as the guide's value does.
 guide_stanza() {
 	sed -n '/^  <quorumd/,/^  <\/quorumd>/p' "$GUIDE_PAGE" | sed "
-		s/ fence_delay=\"[0-9]*\"//
+		s/<quorumd /&${SHORT_RACES:+fence_delay=\"15\" }/
 		s/\"alpha\"/\"rig\"/
 		s/votes=\"1\"/votes=\"$((RIG_N - 1))\"/
 		s/192.0.2.254/$ROUTER/"

@@ -149,6 +149,8 @@ conf_cluster() {
 	[ -n "$CONF_default_times" ] || timings="interval=\"$(conf_seconds "$CONF_INTERVAL_MS")\" tko=\"$CONF_tko\" tko_up=\"$CONF_tko_up\"
            upgrade_wait=\"$CONF_upgrade_wait\" master_wait=\"$CONF_master_wait\""
 	[ -n "$CONF_votes_unset" ] || votes="votes=\"$CONF_votes\""
+	# The default would only prolong the races of a pair.
+	[[ " $CONF_quorumd" = *" fence_delay="* ]] || timings+=' fence_delay="15"'
 	echo "  <quorumd label=\"$CONF_label\" $votes $timings $CONF_quorumd>"
 	[ -z "$CONF_heuristics" ] || echo "    $CONF_heuristics"
 	echo "  </quorumd>"

@@ -113,7 +113,43 @@ SCENARIO(node_without_the_disk_waits_for_the_post_fail_delay_of_its_peer)
 		pair_runs(w, k);
 		for (uint32_t i = 0; i < 2; i++)
 			w->node[i].d.engine.state.params.post_fail_ms = 1000 * k;
+		sim_stage_wait(w, 1000); /* for the announcements */
 		loses_network_disk_and_race(w, k % 2, k % 4 < 2 ? 0 : 10000);
+	}
+}
+
+/* Cut the network of a pair without the disk. Node 1 must be the only one to fence. */
+static void lower_id_wins(struct sim_world *w)
+{
+	sim_stage_wait(w, 1000);
+	sim_stage_networks(w, "ab");
+	EXPECT(survivor(w) == 0, "node 2 has won");
+	EXPECT(!w->node[1].command[0].decided_at, "node 2 has fenced too");
+}
+
+/* By its own settings, node 1 would fence about when node 2 does. */
+SCENARIO(nodes_with_different_delays_keep_their_order)
+{
+	for (uint32_t k = 0; k < 8; k++) {
+		struct qd_params *p = &w->node[0].d.engine.state.params;
+
+		pair_runs_without_disk(w, k);
+		*(k % 2 ? &p->fence_delay_ms : &p->post_fail_ms) += FENCE_DELAY_MS + 500 * k;
+		lower_id_wins(w);
+	}
+}
+
+SCENARIO(half_upgraded_pair_keeps_its_order)
+{
+	for (uint32_t k = 0; k < 8; k++) {
+		struct qd_params *upgraded = &w->node[k % 2].d.engine.state.params;
+
+		pair_runs_without_disk(w, k);
+		w->node[!(k % 2)].is_old = true;
+		upgraded->old_fence_delay_ms = FENCE_DELAY_MS;
+		upgraded->fence_delay_ms =
+			FENCE_DELAY_MS + w->setup.token_ms + w->setup.consensus_ms;
+		lower_id_wins(w);
 	}
 }
 

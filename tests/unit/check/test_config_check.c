@@ -303,6 +303,20 @@ CASE(check_accepts_the_defaults_without_cluster_conf_if_they_are_explicit, NULL,
      config.reboot = config.allow_kill = 0, check_configuration(&inputs, &report),
      is(report.count, 0))
 
+TEST(check_names_a_fence_delay_that_is_shorter_than_the_default)
+{
+	good();
+	config.corosync_conf_only = inputs.pacemaker = params.outage_mode = true;
+	config.node_count = 0;
+	check_configuration(&inputs, &report);
+	is(report.count, 0);
+	params.fence_delay_ms = 5000;
+	assert_only("fence-margin", QD_SEV_WARNING, "fence_delay is 5000 ms");
+	params.outage_mode = false;
+	check_configuration(&inputs, &report);
+	is(report.count, 0);
+}
+
 /* Its HA manager fences, and owns the watchdog. */
 TEST(check_advises_no_fencing_on_proxmox)
 {

@@ -168,3 +168,49 @@ TEST(reason_of_a_window_is_learned_passed_on_and_forgotten_with_its_order, conne
 	values_check(&d);
 	assert_string_equal(d.snapshot.maintenance_reason, "");
 }
+
+/* Node 2 has sent these parameters, and node 1 has its own again. */
+static void peer_announces(struct qd_params of_peer)
+{
+	const struct qd_params own = d.params;
+
+	d.params = of_peer;
+	d.params.node_id = 2;
+	values_check(&d);
+	d.params = own;
+	values_check(&d);
+}
+
+TEST(longest_race_timings_are_found_and_differences_reported, connected)
+{
+	const struct qd_announced *announced = &d.cluster_monitor.announced;
+
+	d.params.post_fail_ms = 2000;
+	d.params.token_ms = 3000;
+	d.params.consensus_ms = 9000;
+	peer_announces((struct qd_params){ .fence_delay_ms = 30000,
+					   .token_ms = 5000,
+					   .consensus_ms = 6000,
+					   .timings = { .interval_ms = 500, .tko = 9 } });
+	is(announced->nodes, 3);
+	is(announced->old, 0);
+	is(announced->longest.fence_delay_ms, 30000);
+	is(announced->longest.post_fail_ms, 2000);
+	is(announced->longest.token_ms, 5000);
+	is(announced->longest.separation_ms, 12000);
+	is(announced->longest.interval_ms, 500);
+	is(announced->longest.heartbeat_timeout_ms, 4500);
+	assert_non_null(strstr(d.snapshot.differs, "; fence_delay 0 here, 30000 on node"));
+}
+
+TEST(daemon_that_sends_only_twenty_values_is_old, connected)
+{
+	d.params.fence_delay_ms = 21600;
+	peer_announces(d.params);
+	memset(&received[1].value[20], 0, sizeof(received[1].value) - 20 * sizeof(uint32_t));
+	values_check(&d);
+	is(d.cluster_monitor.announced.nodes, 3);
+	is(d.cluster_monitor.announced.old, 2);
+	is(d.cluster_monitor.announced.longest.fence_delay_ms, 21600);
+	assert_string_equal(d.snapshot.differs, "");
+}

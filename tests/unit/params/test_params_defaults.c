@@ -416,8 +416,13 @@ CASE(outage_mode_of_a_larger_cluster_needs_one_vote_per_node, three, assert_outa
 CASE(outage_mode_of_a_larger_cluster_excludes_heuristics, three, has_heuristic(),
      assert_outage_mode(false, "heuristics"))
 CASE(outage_mode_of_a_pair_allows_heuristics, two, has_heuristic(), assert_outage_mode(true, NULL))
-CASE(fence_delay_is_15_seconds_by_default, two, assert_accepted(), is(params.fence_delay_ms, 15000),
-     config.fence_delay_ms = 12000, assert_accepted(), is(params.fence_delay_ms, 12000))
+
+#define margin_ms() (params.token_ms + params.consensus_ms)
+
+CASE(default_fence_delay_is_15_seconds_and_a_margin, two, assert_accepted(),
+     is(params.fence_delay_ms, 15000 + margin_ms()), is(params.old_fence_delay_ms, 15000),
+     config.fence_delay_ms = 12000, assert_accepted(), is(params.fence_delay_ms, 12000),
+     is(params.old_fence_delay_ms, 12000))
 
 static uint32_t fence_delay_with(const char *args_of_n2)
 {
@@ -430,8 +435,10 @@ static uint32_t fence_delay_with(const char *args_of_n2)
 
 TEST(default_fence_delay_exceeds_the_delay_of_a_fence_device, two)
 {
-	is(fence_delay_with("delay=5\nport=2\n"), 20000);
-	is(fence_delay_with("delay=5\nport=2\ndelay=30\n"), 45000);
-	is(fence_delay_with("port=2\nstart_delay=30\n"), 15000);
+	assert_accepted();
+	is(fence_delay_with("delay=5\nport=2\n"), 20000 + margin_ms());
+	is(params.old_fence_delay_ms, 20000);
+	is(fence_delay_with("delay=5\nport=2\ndelay=30\n"), 45000 + margin_ms());
+	is(fence_delay_with("port=2\nstart_delay=30\n"), 15000 + margin_ms());
 	is(fence_delay_with("delay=999999999999\n"), QD_MS_MAX);
 }

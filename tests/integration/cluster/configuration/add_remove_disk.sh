@@ -238,12 +238,12 @@ cluster_conf_has() {	# ATTRIBUTE
 	echo "<cluster><quorumd $1/></cluster>" | node_exec 1 sh -c 'cat > /etc/cluster/cluster.conf'
 }
 add_removes_no_delay_that_the_fence_delay_of_cluster_conf_does_not_cover() {
-	primitive power stonith:fence_ipmilan pcmk_delay_max=20 | cib_write
+	primitive power stonith:fence_ipmilan pcmk_delay_max=40 | cib_write
 	cluster_conf_has ''
 	fails add-disk --yes
-	output_has 'set fence_delay="20"'
-	[ "$(cib_find "//nvpair[@name='pcmk_delay_max']/@value")" = 20 ]
-	cluster_conf_has 'fence_delay="20"'
+	output_has 'set fence_delay="40"'
+	[ "$(cib_find "//nvpair[@name='pcmk_delay_max']/@value")" = 40 ]
+	cluster_conf_has 'fence_delay="40"'
 	succeeds add-disk --yes
 	[ -z "$(cib_find "//nvpair[@name='pcmk_delay_max']/@value")" ]
 	rm "$RIG_ST/cib.xml" "$RIG_ST/n1/cluster.conf"
@@ -418,16 +418,16 @@ add_enables_outage_mode_only_if_every_node_has_power_fencing() {
 }
 
 add_keeps_the_longest_delay_as_fence_delay() {
-	outage_mode_is on 'fence_ipmilan pcmk_delay_base=n1:12s;n2:0' 'fence_ipmilan delay=8'
-	output_has '^\+.*fence_delay: 12s$'
+	outage_mode_is on 'fence_ipmilan pcmk_delay_base=n1:42s;n2:0' 'fence_ipmilan delay=8'
+	output_has '^\+.*fence_delay: 42s$'
 	outage_mode_is on 'fence_ipmilan pcmk_delay_base=1min'
 	output_has '^\+.*fence_delay: 60s$'
 	outage_mode_is on 'fence_ipmilan pcmk_delay_max=30500ms delay=8'
 	output_has '^\+.*fence_delay: 31s$'
 	property=priority-fencing-delay=PT1M30S outage_mode_is on 'fence_ipmilan delay=8'
 	output_has '^\+.*fence_delay: 90s$'
-	outage_mode_is on 'fence_ipmilan delay=2'
-	output_has '^\+.*fence_delay: 5s$'
+	outage_mode_is on 'fence_ipmilan delay=16' # the default has a margin above 15 s
+	refute grep fence_delay: "$RIG_ST/output"
 	outage_mode_is on 'fence_ipmilan pcmk_delay_max=10'
 	refute grep fence_delay: "$RIG_ST/output"
 	outage_mode_is on fence_ipmilan

@@ -47,11 +47,11 @@ add_rolls_back_when_qdiskd_does_not_start_on_a_node() {
 
 # The first answer agrees to the steps. Whatever follows must not leave a device without a disk.
 add_asks_once_and_confirms_the_vote() {
-	primitive power stonith:fence_ipmilan pcmk_delay_max=20 | cib_write
+	primitive power stonith:fence_ipmilan pcmk_delay_max=40 | cib_write
 	add_on_a_terminal y n
 	tool_ends 0
 	vote_is_counted
-	[ "$(grep -cE 'two_node: 0|outage_mode: 1|fence_delay: 20s' "$RIG_ST/n2/corosync.conf")" = 3 ]
+	[ "$(grep -cE 'two_node: 0|outage_mode: 1|fence_delay: 40s' "$RIG_ST/n2/corosync.conf")" = 3 ]
 	[ "$(cib_find "//nvpair[@name='no-quorum-policy' or @name='pcmk_delay_max']/@value")" = freeze ]
 }
 
@@ -63,7 +63,7 @@ failed_remove_restores_the_cib_and_the_files() {
 	echo 'corosync push' > "$RIG_ST/manager.fails"
 	refuses 'the previous configuration is active again' remove-disk
 	[ ! -e "$RIG_ST/manager.fails" ]
-	output_has '^# set the fence delay pcmk_delay_max=20 '
+	output_has '^# set the fence delay pcmk_delay_max=40 '
 	output_has 'from freeze back to stop'
 	cib_summary | diff "$RIG_ST/cib.before" -
 	vote_is_counted

@@ -365,7 +365,7 @@ majority_scenarios() {
 scenario_reset() { tap_done; exit 1; } # each scenario continues the previous one
 for nodes in ${NODES:-2 3}; do
 	diag "NODES=$nodes"
-	fencer_rig_start "$nodes" "outage_mode: 1;watchdog: /run/fakedog/watchdog" lun=faulty token=1500
+	fencer_rig_start "$nodes" "outage_mode: 1;fence_delay: 15s;watchdog: /run/fakedog/watchdog" lun=faulty token=1500
 	{
 		for n in $(all_nodes); do pdu_device "pdu$n" "$n"; done
 		primitive service ocf:pacemaker:Dummy

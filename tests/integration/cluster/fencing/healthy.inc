@@ -6,6 +6,8 @@
 # Environment: KINDS  "add" for the cluster that 'qdisk-tool add-disk' configures, "none" for the same
 #                     cluster without a quorum disk, "conf" for the guide's cluster.conf, "classic" for
 #                     that file with explicit timings, or several of these; see kinds_choose
+#              SHORT_RACES  if set, fence_delay is 5 seconds in a pair of the kind "add", and 15 in a
+#                     cluster.conf, instead of the default
 # shellcheck disable=SC2034,SC2046	# variables for the files below, and lists of nodes
 
 # shellcheck source=tests/integration/cluster/fencer.inc
@@ -28,6 +30,20 @@ kinds_choose() {
 	! long_or_skip "${@/#/scenarios_of_kind_}" || KINDS+=" $*"
 }
 
+reloads_of() { grep -c 'configuration reloaded' "$RIG_ST/n$1/qdiskd.out" || :; }
+has_more_reloads() { [ "$(reloads_of "$1")" -gt "$2" ]; }	# NODE EARLIER_RELOADS
+
+# fence_delay_set TIME [NODE...]: add the setting to the corosync.conf of these nodes, or of all nodes.
+fence_delay_set() {
+	local n reloads=() nodes=${*:2}
+	for n in ${nodes:=$(all_nodes)}; do
+		node_exec "$n" sed -i "s/^\s*qdisk {/&\nfence_delay: $1/" /etc/corosync/corosync.conf
+		reloads[n]=$(reloads_of "$n")
+	done
+	node_exec 1 corosync-cfgtool -R > /dev/null
+	for n in $nodes; do await 60 has_more_reloads "$n" "${reloads[n]}"; done
+}
+
 # cluster_replace KIND COUNT SERVICE_NODE: stop the previous cluster and make a new one, or bail out.
 cluster_replace() {
 	kind=$1
@@ -36,6 +52,7 @@ cluster_replace() {
 	set -E
 	trap '[ "$BASH_SUBSHELL" != 0 ] || { scenario_save cluster_make; echo "Bail out! the cluster does not start"; exit 99; }' ERR
 	cluster_make "$@"
+	[[ $1:$2 != add:2 || -z ${SHORT_RACES:-} ]] || fence_delay_set 5s
 	trap - ERR
 	set +E
 }

@@ -5,6 +5,7 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 cluster_enter "$@"
+SHORT_RACES=1
 kinds_choose none conf
 
 STALL_S=9  # longer than heartbeat_timeout and the token timeout

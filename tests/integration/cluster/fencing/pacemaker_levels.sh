@@ -145,7 +145,7 @@ long_status_timeout_does_not_hold_up_fencing() {
 	partition_with_hanging_bmcs
 }
 
-fencer_rig_start 2 "outage_mode: 1"
+fencer_rig_start 2 "outage_mode: 1;fence_delay: 15s"
 sed -i '/^\s*name: n[12]$/d' "$RIG_ST"/n?/corosync.conf
 resources | pacemaker_configure stonith-timeout=120s
 scenario nodes_without_names_have_their_devices_tested

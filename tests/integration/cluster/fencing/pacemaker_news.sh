@@ -8,6 +8,7 @@
 . "$(dirname "$0")/healthy.inc"
 RIG_PROGRAMS+=" wallclock.so"
 cluster_enter "$@"
+SHORT_RACES=1
 kinds_choose none
 
 LUN=faulty

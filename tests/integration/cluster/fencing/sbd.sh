@@ -130,7 +130,7 @@ outage_rig_start() {
 	local resources
 	resources=$(cat)
 	rig_stop
-	fencer_rig_start 2 "outage_mode: 1" token=1500 data=4M lun=faulty
+	fencer_rig_start 2 "outage_mode: 1;fence_delay: 15s" token=1500 data=4M lun=faulty
 	{ pdu_device pdu1 1; pdu_device pdu2 2; echo "$resources"; } | pacemaker_configure "$@"
 }
 

@@ -5,6 +5,7 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 cluster_enter "$@"
+SHORT_RACES=1
 kinds_choose none
 LUN=faulty
 
@@ -42,7 +43,7 @@ pulled_cable_resets_only_one_node() {
 	fi
 }
 
-# add-disk leaves fence_delay at its default if it finds only a short random delay.
+# add-disk leaves fence_delay at its default if it finds only a short delay.
 default_lead_suffices_for_slow_bmcs() {
 	refute grep fence_delay "$RIG_ST/n1/corosync.conf"
 	pulled_cable_resets_only_one_node
@@ -64,22 +65,27 @@ long_outage_of_the_only_switch_resets_no_node() {
 	no_node_died "$since"
 }
 
-reloads_of_n3() { grep -c 'configuration reloaded' "$RIG_ST/n3/qdiskd.out" || :; }
-has_reloaded_since() { [ "$(reloads_of_n3)" -gt "$1" ]; }
+reports_difference() { qdisk_status "$1" '.problems[].text' | grep -q 'fence_delay [0-9]* here'; }
+
+# By its own setting, n1 would begin its first round 1.5 s before n2 begins its own.
+pair_with_different_delays_resets_only_one_node() {
+	second_network
+	node_exec 1 sed -i '/fence_delay/d' /etc/corosync/corosync.conf
+	fence_delay_set 10s 1
+	await 20 reports_difference 2
+	shared_cable_down "1 2"
+	disk_was_hit 1
+	disk_was_hit 2
+	await 120 has_died 2
+	steadily $AFTERMATH_S power_requests_are n2
+}
 
 # The link between two rooms fails, and the storage is in that of n3. The BMCs are on a management
 # network, and take longer than vote_expiry_wait.
 majority_without_the_disk_has_fence_delay_to_fence_the_minority() {
-	local n server reloads
+	local server
 	second_network
-	if has_disk; then
-		for n in 1 2 3; do
-			node_exec $n sed -i 's/^\s*qdisk {/&\nfence_delay: 45s/' /etc/corosync/corosync.conf
-		done
-		reloads=$(reloads_of_n3)
-		node_exec 1 corosync-cfgtool -R > /dev/null
-		await 60 has_reloaded_since "$reloads"
-	fi
+	! has_disk || fence_delay_set 45s
 	server=$(server_pid 1)
 	cable_down 3
 	disk_path "1 2" hang rw
@@ -101,9 +107,13 @@ for kind in $KINDS; do
 		scenario majority_without_the_disk_has_fence_delay_to_fence_the_minority
 	fi
 	has_disk || continue
-	BMC_LAG_S=6 PAIR_DELAY=pcmk_delay_max=5s cluster_replace "$kind" 2 2
+	BMC_LAG_S=6 SHORT_RACES='' cluster_replace "$kind" 2 2
 	scenario default_lead_suffices_for_slow_bmcs
 	cluster_replace "$kind" 2 1
 	scenario long_outage_of_the_only_switch_resets_no_node
+	if [ "$kind" = add ] && long_or_skip pair_with_different_delays_resets_only_one_node; then
+		BMC_LAG_S=4 cluster_replace add 2 1
+		scenario pair_with_different_delays_resets_only_one_node
+	fi
 done
 tap_done

@@ -8,6 +8,7 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/healthy.inc"
 cluster_enter "$@"
+SHORT_RACES=1
 kinds_choose none
 
 # A node that does not wait fences its peers within 20 seconds. WATCH_S also outlasts the short delay.

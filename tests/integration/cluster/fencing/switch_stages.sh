@@ -9,6 +9,7 @@
 . "$(dirname "$0")/healthy.inc"
 [ -z "${RIG_LONG:-}" ] || export RIG_LIMIT=${RIG_LIMIT:-3500}
 cluster_enter "$@"
+SHORT_RACES=1
 kinds_choose conf
 LUN=faulty
 

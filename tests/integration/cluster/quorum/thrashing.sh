@@ -5,6 +5,7 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/../fencing/healthy.inc"
 cluster_enter "$@"
+SHORT_RACES=1
 LUN=faulty
 
 is_dropped() { membership_first 2 "$since" 2 > /dev/null; }
