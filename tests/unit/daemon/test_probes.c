@@ -295,7 +295,14 @@ static void race_begins(void)
 {
 	setup();
 	d.engine.state.outage.race.rivals = qd_bit(2);
-	d.engine.state.outage.probe_id = 7;
+	d.engine.state.outage.race.first_probe_id = d.engine.state.outage.probe_id = 7;
+	probes_tick(&d);
+}
+
+/* The protocol has seen an answer, and wants a newer one. */
+static void race_asks_again(void)
+{
+	d.engine.state.outage.race.first_probe_id = ++d.engine.state.outage.probe_id;
 	probes_tick(&d);
 }
 
@@ -310,9 +317,21 @@ TEST(race_learns_only_of_a_device_that_answers, race_begins)
 
 	/* The device may ignore pings, so the next probe must log in again. */
 	d.probes.race.running = false;
-	d.engine.state.outage.probe_id++;
-	probes_tick(&d);
+	race_asks_again();
 	is(race_logins, 2);
+}
+
+/* The protocol keeps asking while a slow probe runs, and sees its answer only after probes_tick(). */
+TEST(slow_answer_is_followed_by_no_probe_that_would_not_count, race_begins)
+{
+	d.engine.state.outage.probe_id += 4;
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	d.probes.race.running = false;
+	probes_tick(&d);
+	assert_false(d.probes.race.running);
+	race_asks_again();
+	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	is(d.engine.probe.device_answered_id, d.engine.state.outage.race.first_probe_id);
 }
 
 /* Many devices allow only one login. */
@@ -368,6 +387,7 @@ TEST(race_asks_the_device_that_has_answered_again, race_begins)
 	race_lasts(5);
 	is(logged_in, qd_bit(3));
 	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	d.engine.state.outage.race.first_probe_id = d.engine.state.outage.probe_id + 1;
 	race_lasts(5);
 	is(logged_in, qd_bit(3));
 }
