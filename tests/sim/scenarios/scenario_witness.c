@@ -58,6 +58,7 @@ SCENARIO(distrusted_device_gives_no_vote_without_the_disk_until_it_is_confirmed)
 	s.fence_false_success_per_mille = 1000;
 	sim_stage(w, s);
 	qd_engine_distrust(&w->node[0].d.engine, 2, true);
+	w->stats.fences = 0;
 	sim_stage_wait(w, 20000);
 	w->node[0].error_per_mille = w->node[1].error_per_mille = 1000;
 	sim_stage_wait(w, 20000);
