@@ -31,7 +31,9 @@ bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, c
 		return false;
 	metadata = fence_agent_metadata(s, source, agent);
 	method = parameter_find(metadata, "method");
-	return metadata->has_on && parameter_find(metadata, "power_timeout") &&
+	if (!clusterconf_agent_obeys(metadata, "off") || !clusterconf_agent_obeys(metadata, "on"))
+		return false;
+	return parameter_find(metadata, "power_timeout") &&
 	       !(method && strcmp(method->value, "cycle") == 0);
 }
 

@@ -122,7 +122,7 @@ peer_replaces_a_node_with_a_dead_port_although_the_bmcs_are_late() {
 	cable_down 1
 	await 300 grep -qE "Peer n1 was not terminated" "$RIG_ST/n2/pacemaker.log"
 	nap 15
-	never_lost_quorum 2 "$since"
+	status_is 2 .vote.reason fencing-first
 	bmcs_return
 	await 180 served_by 2
 	[ -z "$(node_deaths 2 "$since")" ]

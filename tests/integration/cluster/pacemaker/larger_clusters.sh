@@ -80,22 +80,31 @@ majority_takes_over_and_the_service_never_runs_twice() {
 	refute grep 'runs twice' "$RIG_ST/events"
 }
 
-# Without its BMC, the node stays unfenced whether or not Pacemaker has forgotten it.
+frozen_service_never_runs_twice() {
+	property_set no-quorum-policy freeze
+	owner_is_lost_with_the_dc
+	await 300 is_served
+	refute grep 'runs twice' "$RIG_ST/events"
+}
+
+# Without its BMC, the node stays unfenced, so the majority gets no vote.
 status_reports_the_node_that_has_kept_its_service() {
 	local n
 	property_set no-quorum-policy freeze
 	owner_is_lost_with_the_dc
 	bmc_remove "$owner"
 	for n in "$witness" "$rebooted"; do
-		await 300 status_is "$n" '[.safe, (.problems[] | select(.name == "unfenced-node").level)] | join(" ")' 'false critical'
+		await 300 status_is "$n" '[.safe, .vote.reason] | join(" ")' 'false fencing-first'
 	done
+	steadily 20 refute is_served
 	server_pid "$owner" > /dev/null
 	diag "Pacemaker shows: $(crm_mon_of "$witness" | grep -E 'OFFLINE|Node.*UNCLEAN')"
 }
 
 part_forgotten() {
 	local name
-	for name in majority_takes_over_and_the_service_never_runs_twice status_reports_the_node_that_has_kept_its_service; do
+	for name in majority_takes_over_and_the_service_never_runs_twice frozen_service_never_runs_twice \
+		status_reports_the_node_that_has_kept_its_service; do
 		long_or_skip $name || continue
 		cluster_replace add 3 1
 		scenario $name
