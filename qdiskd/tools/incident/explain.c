@@ -443,6 +443,16 @@ static bool kept_quorum(const struct incident *i, uint32_t id)
 						EVENT_COROSYNC_LOST);
 }
 
+static bool has_fenced_before_vote(const struct incident *i, uint32_t id)
+{
+	for_each_event (e, i) {
+		if (e->data.writer == id && event_is(e, EVENT_FENCING_DECIDED) &&
+		    e->data.detail.reason == QD_FENCE_REASON_LOST)
+			return true;
+	}
+	return false;
+}
+
 /*
  * Describe a node's first loss of quorum. A daemon that starts without quorum has lost nothing. If
  * other nodes have `kept` quorum, the loss is not worth a mention for a node that then went down.
@@ -457,8 +467,10 @@ static void describe_quorum_loss(const struct incident *i, uint32_t id, qd_mask 
 		if (event_is_new_daemon(e) && lost)
 			break;
 		if (lost && (e->conditions & IS_QUORATE)) {
-			ADD(text, " %s had no quorum from %s to %s.", NAME(i, id),
-			    TIME(i, lost->at_ms), TIME(i, e->at_ms));
+			ADD(text, " %s had no quorum from %s to %s%s.", NAME(i, id),
+			    TIME(i, lost->at_ms), TIME(i, e->at_ms),
+			    has_fenced_before_vote(i, id) ? ", because it fenced before it voted"
+							  : "");
 			if ((lost->conditions & HAS_SLOW_DISK) &&
 			    !(lost->conditions & IN_DISK_OUTAGE))
 				ADD(text, " Its quorum disk was slow.");

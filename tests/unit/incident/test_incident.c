@@ -188,6 +188,17 @@ TEST(loss_of_quorum_during_a_disk_outage_is_reported_with_the_outage, pair)
 	has(text, "n1 had no quorum from 22:20:00 to 22:21:11.");
 }
 
+TEST(wait_for_a_fencing_explains_the_loss_of_quorum, pair)
+{
+	membership(100, 1, 1, false);
+	membership(100.1, 2, 2, false);
+	put(101, 1, "fencing-decided", 2)->reason = QD_FENCE_REASON_LOST;
+	put(104, 1, "node-fenced", 2);
+	membership(105, 1, 1, true);
+	assert_causes(1, "partition");
+	has(text, "n1 had no quorum from 22:15:00 to 22:15:05, because it fenced before it voted.");
+}
+
 TEST(partition_is_not_taken_for_a_pause_or_a_fence_request, pair)
 {
 	membership(100, 1, 1, true);
