@@ -298,4 +298,8 @@ void pacemaker_watch_tick(struct daemon *d)
 		survey_start(d, now_ms);
 	qd_engine_set_fencing(&d->engine, input_of(d));
 	d->snapshot.suspension = suspension_of(d);
+	d->snapshot.fences_first = d->params.fencing &&
+				   d->pacemaker.survey.state == SURVEY_RUNNING &&
+				   fences_first(&d->pacemaker.survey) &&
+				   d->snapshot.suspension == STATUS_NOT_SUSPENDED;
 }

@@ -21,17 +21,18 @@ enum loss {
 
 /** The predicted result of one failure. */
 struct outcome {
-	bool possible;	       /* false if there is nothing of this kind to lose */
-	bool waits;	       /* the survivors have no quorum until they have fenced the node */
-	uint32_t node;	       /* the node that fails; 0 if the failure is not that of a node */
-	qd_mask quorate;       /* the nodes that are quorate afterward; 0 if the cluster stops */
-	qd_mask stop;	       /* the surviving nodes that lose quorum */
-	uint32_t votes;	       /* votes of the partition that was evaluated */
-	bool one_wins;	       /* only one node of `quorate` wins, and it is not known which */
-	bool needs_majority;   /* no node would have quorum if all were isolated */
-	bool too_early;	       /* `quorate` is uncertain, because corosync has just started there */
-	qd_mask outliving;     /* the lost nodes whose fencing would not restore quorum */
-	const char *preferred; /* why the guests' rule picks the node in `quorate`; or NULL */
+	bool possible;	     /* false if there is nothing of this kind to lose */
+	bool waits;	     /* the survivors have no quorum until they have fenced the node */
+	bool fences_first;   /* likewise, but only under freeze, and any kind of fencing will do */
+	uint32_t node;	     /* the node that fails; 0 if the failure is not that of a node */
+	qd_mask quorate;     /* the nodes that are quorate afterward; 0 if the cluster stops */
+	qd_mask stop;	     /* the surviving nodes that lose quorum */
+	uint32_t votes;	     /* votes of the partition that was evaluated */
+	bool one_wins;	     /* only one node of `quorate` wins, and it is not known which */
+	bool needs_majority; /* no node would have quorum if all were isolated */
+	bool too_early;	     /* `quorate` is uncertain, because corosync has just started there */
+	qd_mask outliving;   /* the lost nodes whose fencing would not restore quorum */
+	const char *preferred;	  /* why the guests' rule picks the node in `quorate`; or NULL */
 	struct obstacle obstacle; /* what would stop the services despite quorum */
 };
 

@@ -32,16 +32,6 @@
 
 /* ---- What Pacemaker's success proves ---- */
 
-/* A fence_qdisk device stands for the node's methods in cluster.conf. */
-static enum fence_effect device_effect(struct fence_session *s, const struct cib_device *device)
-{
-	if (device->isolates)
-		return FENCE_EFFECT_STORAGE;
-	if (!agent_has_trait(device->agent, AGENT_NEEDS_QDISKD))
-		return fence_agent_effect(s, FENCE_IN_CIB, device->agent, "");
-	return fence_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
-}
-
 /* Return true if this node's own reservation key is not found. The disks may then have no
  * reservation either, and accept writes from any node. */
 static bool own_key_is_lost(struct fence_session *s, const char *agent)
@@ -82,29 +72,17 @@ static bool lacks_needed_quorum(struct fence_session *s)
 	       cib_fencing_needs_quorum(cib, fence_session_cib_node(s));
 }
 
-/* Pacemaker does not report which device it used. Its success therefore counts as power fencing
- * only if every device that can fence the node is known to cut the power. */
 static enum fence_outcome success_outcome(struct fence_session *s)
 {
 	const struct cib *cib = fence_session_cib(s);
 	const struct cib_node *node = fence_session_cib_node(s);
-	bool power = cib && cib->watchdog_fences, storage = false, unknown = false;
 
 	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
-		enum fence_effect effect;
-
-		if (!cib_device_targets(&cib->device[i], node))
-			continue;
-		if (success_is_doubtful(s, cib->device[i].agent))
+		if (cib_device_targets(&cib->device[i], node) &&
+		    success_is_doubtful(s, cib->device[i].agent))
 			return FENCE_FAILED;
-		effect = device_effect(s, &cib->device[i]);
-		power |= effect == FENCE_EFFECT_POWER;
-		storage |= effect == FENCE_EFFECT_STORAGE;
-		unknown |= effect == FENCE_EFFECT_UNKNOWN;
 	}
-	if (storage)
-		return FENCE_CUT_OFF;
-	return power && !unknown && !lacks_needed_quorum(s) ? FENCE_POWERED_OFF : FENCE_SUCCEEDED;
+	return cib ? fence_success_outcome(s, cib, node, s->task.has_quorum) : FENCE_SUCCEEDED;
 }
 
 /* ---- The history ---- */

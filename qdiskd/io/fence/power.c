@@ -22,7 +22,7 @@ bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 }
 
 /* A fence_qdisk device stands for the node's methods in cluster.conf. */
-static enum fence_effect fence_device_effect(struct fence_session *s, const struct cib_device *d)
+static enum fence_effect device_effect(struct fence_session *s, const struct cib_device *d)
 {
 	if (d->isolates)
 		return FENCE_EFFECT_STORAGE;
@@ -31,20 +31,23 @@ static enum fence_effect fence_device_effect(struct fence_session *s, const stru
 	return fence_methods_cut_power(s) ? FENCE_EFFECT_POWER : FENCE_EFFECT_UNKNOWN;
 }
 
-bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
-			      const struct cib_node *node)
+enum fence_outcome fence_success_outcome(struct fence_session *s, const struct cib *cib,
+					 const struct cib_node *node, bool has_quorum)
 {
-	bool power = cib->watchdog_fences;
+	bool power = cib->watchdog_fences, unknown = false;
 
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
 		const enum fence_effect effect =
-			cib_device_targets(d, node) ? fence_device_effect(s, d) : FENCE_EFFECT_NONE;
+			cib_device_targets(d, node) ? device_effect(s, d) : FENCE_EFFECT_NONE;
 
-		if (effect != FENCE_EFFECT_POWER && effect != FENCE_EFFECT_NONE)
-			return false;
+		if (effect == FENCE_EFFECT_STORAGE)
+			return FENCE_CUT_OFF;
 		power |= effect == FENCE_EFFECT_POWER;
+		unknown |= effect == FENCE_EFFECT_UNKNOWN;
 	}
-	return power && !cib_fencing_needs_quorum(cib, node);
+	if (!has_quorum && cib_fencing_needs_quorum(cib, node))
+		return FENCE_SUCCEEDED;
+	return power && !unknown ? FENCE_POWERED_OFF : FENCE_SUCCEEDED;
 }
 
 /* Return true if a node cannot be running after Pacemaker has fenced it, whichever device did that. */

@@ -375,10 +375,16 @@ bool fence_agent_powers_off(struct fence_session *s, const char *agent);
 bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 				 const struct cib_node *node);
 
-/** Return true if Pacemaker's success in fencing the task's node counts as FENCE_POWERED_OFF, even if
- * this node has no quorum. `node` is the task's node in the CIB, or NULL if it is not there. */
-bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
-			      const struct cib_node *node);
+/**
+ * Return what Pacemaker's success in fencing the task's node proves. Pacemaker does not report which
+ * device it used, so every device that can fence the node must be known to cut the power.
+ *
+ * @param node        the task's node in the CIB, or NULL if it is not there
+ * @param has_quorum  whether this node has quorum
+ * @return FENCE_POWERED_OFF, FENCE_CUT_OFF or FENCE_SUCCEEDED
+ */
+enum fence_outcome fence_success_outcome(struct fence_session *s, const struct cib *cib,
+					 const struct cib_node *node, bool has_quorum);
 
 /** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
  * has none that may leave a node running. The agents are run to read their metadata. */

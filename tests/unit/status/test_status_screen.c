@@ -281,6 +281,15 @@ TEST(status_shows_the_duration_and_the_risks_of_a_disk_outage, setup)
 	assert_shows("n1                n2 has no quorum until fencing has succeeded");
 }
 
+TEST(winner_of_a_partition_is_said_to_wait_if_it_fences_first, setup)
+{
+	two_nodes();
+	snapshot.fences_first = true;
+	assert_shows("would survive the next failure");
+	assert_shows("network           n1 or n2 has no quorum until fencing");
+	assert_shows("n2                n1 keeps quorum");
+}
+
 /* ---- Each remedy fits its situation ---- */
 
 /* n2 has left the membership of a pair, and is still writing heartbeats. */

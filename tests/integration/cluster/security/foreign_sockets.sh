@@ -33,7 +33,8 @@ release() {
 
 # A client waits for the answer to its handshake, and so cannot end before local_user has reported it.
 # The rig's sampler connects to corosync without any check.
-handshakes() { grep '^handshake' "$held" | grep -v 'from sampler$'; }
+# A scenario that calls no hold() uses what an earlier one has left on n1.
+handshakes() { grep '^handshake' "${held:-$RIG_ST/n1/held}" | grep -v 'from sampler$'; }
 no_handshake() { ! handshakes | sort -u | sed 's/^/# /' | grep .; }
 
 # on NODE COMMAND...: run one of our programs, and store its exit status in $code.
