@@ -27,12 +27,3 @@ void exit_with(struct qd_state *s, struct qd_actions *out, int status)
 	action_add(out, QD_ACT_EXIT)->status = status;
 	s->finished = true;
 }
-
-void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out)
-{
-	if (qd_ring_id_equal(s->vote.killed_ring, s->cs.ring))
-		return; /* already requested in this membership */
-	s->vote.killed_ring = s->cs.ring;
-	logmsg_add(out, reason, s->params.node_id, 0, lapse_cause(s));
-	action_add(out, QD_ACT_KILL_LOCAL_COROSYNC);
-}

@@ -63,3 +63,12 @@ enum qd_lapse_cause lapse_cause(const struct qd_state *s)
 		return QD_LAPSE_PAUSE;
 	return QD_LAPSE_DISK;
 }
+
+void kill_local_corosync(struct qd_state *s, enum qd_logmsg_id reason, struct qd_actions *out)
+{
+	if (qd_ring_id_equal(s->vote.killed_ring, s->cs.ring))
+		return; /* already requested in this membership */
+	s->vote.killed_ring = s->cs.ring;
+	logmsg_add(out, reason, s->params.node_id, 0, lapse_cause(s));
+	action_add(out, QD_ACT_KILL_LOCAL_COROSYNC);
+}

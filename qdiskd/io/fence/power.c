@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Decide whether Pacemaker's fencing always turns a node off. qdisk-tool add-disk then chooses
- * no-quorum-policy=freeze and outage mode, and "qdisk-tool check" recommends that policy. */
+/* Decide what Pacemaker's fencing does to a node. If it always turns the node off, qdisk-tool add-disk
+ * chooses no-quorum-policy=freeze and outage mode, and "qdisk-tool check" recommends that policy. */
 #include "session.h"
 
 #include "io/config/known_agents.h"
@@ -48,6 +48,12 @@ enum fence_outcome fence_success_outcome(struct fence_session *s, const struct c
 	if (!has_quorum && cib_fencing_needs_quorum(cib, node))
 		return FENCE_SUCCEEDED;
 	return power && !unknown ? FENCE_POWERED_OFF : FENCE_SUCCEEDED;
+}
+
+bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
+			      const struct cib_node *node)
+{
+	return fence_success_outcome(s, cib, node, /* has_quorum */ false) == FENCE_POWERED_OFF;
 }
 
 /* Return true if a node cannot be running after Pacemaker has fenced it, whichever device did that. */

@@ -386,6 +386,10 @@ bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 enum fence_outcome fence_success_outcome(struct fence_session *s, const struct cib *cib,
 					 const struct cib_node *node, bool has_quorum);
 
+/** Return true if that outcome is FENCE_POWERED_OFF even if this node has no quorum. */
+bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
+			      const struct cib_node *node);
+
 /** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
  * has none that may leave a node running. The agents are run to read their metadata. */
 bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes);

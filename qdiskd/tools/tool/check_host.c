@@ -309,9 +309,7 @@ qd_mask tool_check_outage_fencing(const struct check_inputs *inputs, const struc
 
 		s->task.node_id = id;
 		if (!qd_config_fences_with_methods(inputs->config, id)) {
-			if (!cib || fence_success_outcome(s, cib, node, /* has_quorum */ false) !=
-					    FENCE_POWERED_OFF)
-				nodes |= qd_bit(id);
+			nodes |= cib && fence_success_cuts_power(s, cib, node) ? 0 : qd_bit(id);
 		} else if (!fence_methods_cut_power(s)) {
 			nodes |= qd_bit(id);
 			check_add_finding(
