@@ -12,8 +12,8 @@
 /** Every setting that shifts the race, in milliseconds. */
 struct qd_race_timings {
 	uint32_t fence_delay_ms, post_fail_ms, token_ms, interval_ms, heartbeat_timeout_ms;
-	uint32_t
-		separation_ms; /* token + consensus: the time in which corosync drops a lost node */
+	/* token + consensus: the time in which corosync drops a lost node */
+	uint32_t separation_ms;
 };
 
 /** What has been announced since a daemon or a node last joined or left. */

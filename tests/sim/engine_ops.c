@@ -267,9 +267,10 @@ static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
 	f->incarnation = incarnation;
 	f->victim_power_gen = victim ? victim->power_gen : 0;
 	if (n->pacemaker.runs && n->news[node_id].unused) {
-		/* The daemon does not repeat what Pacemaker has just done. */
+		/* The daemon does not repeat what Pacemaker has just done, or has claimed to do. */
 		n->news[node_id].unused = false;
 		fencing_ends(n, node_id, QD_FENCE_SUCCESS, 0);
+		f->false_success = victim && victim->undead;
 	} else if (w->setup.agent_retry_ms && !sim_reaches_device(w, n, node_id)) {
 		f->retries = true;
 		fencing_ends(n, node_id, QD_FENCE_FAILED, 1000 * (uint64_t)w->setup.agent_retry_ms);

@@ -82,6 +82,13 @@ bool qd_text_is_line(const char *text, size_t size)
 	return false;
 }
 
+uint32_t qd_text_digest(uint32_t digest, const char *text)
+{
+	for (const char *at = text; *at; at++)
+		digest = digest * 31 + (unsigned char)*at;
+	return digest;
+}
+
 bool qd_text_is_one_of(const char *word, size_t size, const char *list)
 {
 	for (size_t n; *list; list += n + strspn(list + n, " ")) {

@@ -10,8 +10,9 @@
  *   3. The master names a successor and steps down.
  *
  * Once an operation has succeeded, even in step 2, the partition casts the vote and its turn has no
- * limit. A partition that could not fence because its network was away gets its turn back. No turn begins while no node has a network; see network_wait.c. Like the
- * ranking, this file only affects who is elected and when. See qdisk-protocol(7), "If fencing fails". */
+ * limit. A partition that could not fence because its network was away gets its turn back. No turn
+ * begins while no node has a network; see network_wait.c. Like the ranking, this file only affects who
+ * is elected and when. See qdisk-protocol(7), "If fencing fails". */
 #include "internal.h"
 
 /* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */

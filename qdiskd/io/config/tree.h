@@ -25,8 +25,8 @@ struct clusterconf_element {
 	 * forms its key, for messages. NULL for an XML element. */
 	const char *key_before, *key_after;
 	uint32_t line; /* line on which the start tag begins */
-	uint32_t
-		text_line; /* line of the first text directly inside the element; 0 if it has none */
+	/* The line of the first text directly inside the element; 0 if it has none. */
+	uint32_t text_line;
 	struct clusterconf_attribute *attributes;
 	struct clusterconf_element *parent, *children, *last_child, *next;
 };

@@ -21,8 +21,7 @@ bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 	return false;
 }
 
-/* A fence_qdisk device stands for the node's methods in cluster.conf. */
-static enum fence_effect device_effect(struct fence_session *s, const struct cib_device *d)
+enum fence_effect fence_device_effect(struct fence_session *s, const struct cib_device *d)
 {
 	if (d->isolates)
 		return FENCE_EFFECT_STORAGE;
@@ -38,7 +37,7 @@ enum fence_outcome fence_success_outcome(struct fence_session *s, const struct c
 
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
 		const enum fence_effect effect =
-			cib_device_targets(d, node) ? device_effect(s, d) : FENCE_EFFECT_NONE;
+			cib_device_targets(d, node) ? fence_device_effect(s, d) : FENCE_EFFECT_NONE;
 
 		if (effect == FENCE_EFFECT_STORAGE)
 			return FENCE_CUT_OFF;

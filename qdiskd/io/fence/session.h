@@ -375,6 +375,10 @@ bool fence_agent_powers_off(struct fence_session *s, const char *agent);
 bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 				 const struct cib_node *node);
 
+/** Return what a device of the CIB does to the task's node. A fence_qdisk device stands for the node's
+ * methods in cluster.conf. */
+enum fence_effect fence_device_effect(struct fence_session *s, const struct cib_device *d);
+
 /**
  * Return what Pacemaker's success in fencing the task's node proves. Pacemaker does not report which
  * device it used, so every device that can fence the node must be known to cut the power.

@@ -20,13 +20,6 @@
 
 /* ---- The present devices ---- */
 
-static uint32_t digest_add(uint32_t digest, const char *text)
-{
-	for (const char *at = text; *at; at++)
-		digest = digest * 31 + (unsigned char)*at;
-	return digest;
-}
-
 /* A device that does not fit is left out whole. One without effect cannot be at fault. */
 static void device_add(char lines[RECORD_LEN], const char *name, const char *agent, uint32_t digest)
 {
@@ -34,7 +27,7 @@ static void device_add(char lines[RECORD_LEN], const char *name, const char *age
 
 	if (agent_has_trait(agent, AGENT_NEEDS_QDISKD) || agent_has_trait(agent, AGENT_NO_EFFECT))
 		return;
-	(void)snprintf(line, sizeof(line), "%08x %.*s\n", digest_add(digest, agent),
+	(void)snprintf(line, sizeof(line), "%08x %.*s\n", qd_text_digest(digest, agent),
 		       (int)QD_NODE_NAME_LEN, name);
 	if (!strstr(lines, line) && strlen(lines) + strlen(line) < RECORD_LEN)
 		qd_text_add(lines, RECORD_LEN, "%s", line);
@@ -54,7 +47,7 @@ static bool devices_describe(struct fence_session *s, char ret_lines[RECORD_LEN]
 
 			device_add(ret_lines, qd_config_text(config, device->name),
 				   qd_config_text(config, device->agent),
-				   digest_add(0, qd_config_text(config, device->args)));
+				   qd_text_digest(0, qd_config_text(config, device->args)));
 		}
 	}
 	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
@@ -66,16 +59,11 @@ static bool devices_describe(struct fence_session *s, char ret_lines[RECORD_LEN]
 	return cib || access(s->task.cib_path, F_OK) != 0;
 }
 
-/* A fence_qdisk device stands for the node's methods in cluster.conf. Without any, it cannot succeed. */
+/* This holds for a fence_qdisk device without any methods in cluster.conf, which cannot succeed. */
 static bool leaves_no_node_running(struct fence_session *s, const struct cib_device *device)
 {
-	enum fence_effect effect;
+	const enum fence_effect effect = fence_device_effect(s, device);
 
-	if (device->isolates)
-		return false;
-	if (agent_has_trait(device->agent, AGENT_NEEDS_QDISKD))
-		return fence_methods_cut_power(s);
-	effect = fence_agent_effect(s, FENCE_IN_CIB, device->agent, "");
 	return effect == FENCE_EFFECT_POWER || effect == FENCE_EFFECT_NONE;
 }
 

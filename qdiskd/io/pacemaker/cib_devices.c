@@ -90,13 +90,6 @@ static uint32_t pairs_digest(uint32_t digest, const xmlNode *e)
 	return digest;
 }
 
-static uint32_t text_digest(uint32_t digest, const char *text)
-{
-	for (const char *at = text; *at; at++)
-		digest = digest * 31 + (unsigned char)*at;
-	return digest;
-}
-
 /* Meta attributes and IDs are left out, because tools change them without changing the device. */
 static uint32_t parameters_digest(const xmlNode *e)
 {
@@ -106,8 +99,8 @@ static uint32_t parameters_digest(const xmlNode *e)
 		return 0;
 	for_each_element (set, e, "instance_attributes") {
 		for_each_element (pair, set, "nvpair")
-			digest += text_digest(text_digest(0, xml_text(pair, "value")),
-					      xml_text(pair, "name"));
+			digest += qd_text_digest(qd_text_digest(0, xml_text(pair, "value")),
+						 xml_text(pair, "name"));
 	}
 	return digest;
 }

@@ -164,8 +164,8 @@ void cib_name_copy(char ret_name[QD_NODE_NAME_LEN], const char *name, const char
 uint32_t cib_digest_add(uint32_t digest, const xmlNode *e)
 {
 	for (const xmlAttr *a = e ? e->properties : NULL; a; a = a->next) {
-		for (const xmlChar *at = a->children ? a->children->content : NULL; at && *at; at++)
-			digest = digest * 31 + *at;
+		if (a->children && a->children->content)
+			digest = qd_text_digest(digest, (const char *)a->children->content);
 	}
 	return digest;
 }

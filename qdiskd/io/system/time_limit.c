@@ -29,6 +29,7 @@ static const struct limit {
 	/* Questions that a working server or file system answers at once. */
 	{ "corosync-cmapctl", NULL, 10, false },
 	{ "corosync-quorumtool", NULL, 10, false },
+	{ "qdisk-setup-helper", "membership-complete", 5, false },
 	{ "systemctl", "show", 5, false },
 	{ "stat", NULL, 3, false },
 	{ "test", NULL, 10, false },
