@@ -49,14 +49,20 @@ static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask
 
 /* Return true if the peer has stopped while the disk could not record that: its daemon has exited
  * cleanly, or it was fenced in outage mode. Corosync's news of an exit may be about an earlier daemon,
- * so this does not count against a node that is already awaited. */
+ * so this does not count against a node that is already awaited.
+ *
+ * The first read after an outage may find a heartbeat from before the fencing. That must not take back
+ * a vote that the fencing has earned; a further heartbeat disproves the stop. */
 static bool has_left_without_record(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
+	const bool stopped = qd_has(s->guard.outage.stopped, id);
 
-	if (peer_still_writes(s, m) || qd_has(s->fence_first.nodes, id))
+	if (qd_has(s->fence_first.nodes, id))
 		return false;
-	return m->left_cleanly || qd_has(s->guard.outage.stopped, id);
+	if (peer_still_writes(s, m))
+		return stopped && is_cast_here(s);
+	return stopped || m->left_cleanly;
 }
 
 static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask accounted)

@@ -260,7 +260,11 @@ SCENARIO(survivor_of_an_outage_keeps_quorum_when_the_disk_returns)
 	setup.outage_mode = true;
 	setup.without_cluster_conf = UINT32_MAX;
 	lost = cluster_start(w, setup);
-	w->node[0].error_per_mille = lost->error_per_mille = 1000;
+
+	/* Node 1 reads the peer's last heartbeat only when the disk returns. */
+	w->node[0].error_per_mille = 1000;
+	sim_stage_wait(w, 1000);
+	lost->error_per_mille = 1000;
 	sim_stage_wait(w, 20000);
 	sim_power_off(w, lost, "loses power");
 	sim_stage_wait(w, 90000);
