@@ -37,7 +37,7 @@ has_more_reloads() { [ "$(reloads_of "$1")" -gt "$2" ]; }	# NODE EARLIER_RELOADS
 fence_delay_set() {
 	local n reloads=() nodes=${*:2}
 	for n in ${nodes:=$(all_nodes)}; do
-		node_exec "$n" sed -i "s/^\s*qdisk {/&\nfence_delay: $1/" /etc/corosync/corosync.conf
+		node_exec "$n" sed -i --follow-symlinks "s/^\s*qdisk {/&\nfence_delay: $1/" /etc/corosync/corosync.conf
 		reloads[n]=$(reloads_of "$n")
 	done
 	node_exec 1 corosync-cfgtool -R > /dev/null

@@ -70,7 +70,7 @@ reports_difference() { qdisk_status "$1" '.problems[].text' | grep -q 'fence_del
 # By its own setting, n1 would begin its first round 1.5 s before n2 begins its own.
 pair_with_different_delays_resets_only_one_node() {
 	second_network
-	node_exec 1 sed -i '/fence_delay/d' /etc/corosync/corosync.conf
+	node_exec 1 sed -i --follow-symlinks '/fence_delay/d' /etc/corosync/corosync.conf
 	fence_delay_set 10s 1
 	await 20 reports_difference 2
 	shared_cable_down "1 2"
