@@ -86,7 +86,7 @@ static bool section_is_stray(const char *key, const char *name, char *ret_text, 
 }
 
 /* Return true if qdisk or corosync reads this key, or the reader of its section has better advice. */
-static bool key_is_in_place(const char *key, const char *home)
+static bool key_is_in_place(const char *key, const char *name, const char *home)
 {
 	const char *in_device = below(key, DEVICE),
 		   *in_heuristics = below(key, DEVICE ".heuristics");
@@ -98,7 +98,7 @@ static bool key_is_in_place(const char *key, const char *home)
 	if (below(key, DEVICE ".qdisk"))
 		return !home || strcmp(home, DEVICE ".qdisk") == 0;
 	if (in_device)
-		return is_one_of(in_device, DEVICE_KEYS);
+		return strcmp(in_device, name) == 0 && is_one_of(name, DEVICE_KEYS);
 
 	/* Elsewhere, only the quorum section is searched, and only for keys of the device. */
 	if (!below(key, "quorum") || strcmp(key, "quorum.votes") == 0)
@@ -110,7 +110,7 @@ static bool key_is_stray(const char *key, const char *name, char *ret_text, size
 {
 	const char *home = section_of_key(name);
 
-	if (key_is_in_place(key, home))
+	if (key_is_in_place(key, name, home))
 		return false;
 	if (home)
 		(void)snprintf(ret_text, size, "%s: there is no such key; set %s.%s instead", key,

@@ -456,6 +456,8 @@ TEST(stray_key_or_section_is_rejected_with_its_right_place)
 		{ IN_DEVICE("exec_a: secret\n"), "set quorum.device.heuristics.exec_a " },
 		{ IN_DEVICE("heuristic.exec_a: true\n"), "set quorum.device.heuristics.exec_a " },
 		{ IN_DEVICE("Sync-Timeout: 1\n"), "set quorum.device.sync_timeout " },
+		{ IN_DEVICE("Timeout: 1\n"), "set quorum.device.timeout " },
+		{ IN_DEVICE("VOTES: 2\n"), "set quorum.device.votes " },
 		{ IN_DEVICE("two_node: 0\n"), "set quorum.two_node " },
 		{ IN_DEVICE("token: 1\n"), "set totem.token " },
 		{ IN_DEVICE("colour: red\n"), "expected: model votes timeout sync_timeout, or " },
