@@ -18,6 +18,7 @@
 #include "internal.h"
 
 #define KEYS_MAX    256u
+#define LINE_BYTES  510u /* the longest line that corosync reads, without its newline */
 #define QDISK	    "quorum.device.qdisk."
 #define VOTES	    "quorum.device.votes"
 #define HEURISTICS  "quorum.device.heuristics."
@@ -180,8 +181,13 @@ static bool logger_end(struct reading *r)
 
 static bool line_take(struct reading *r, char *text)
 {
+	const bool is_too_long = strlen(text) > LINE_BYTES;
 	const char *error = corosync_parse_line(&r->parser, text);
 
+	if (is_too_long)
+		return clusterconf_reject(
+			r->cc, r->parser.line,
+			"corosync accepts no line of more than %u bytes; shorten it", LINE_BYTES);
 	if (error)
 		return clusterconf_reject(r->cc, r->parser.line, "%s", error);
 	if (!r->stray[0])

@@ -504,6 +504,17 @@ TEST(line_that_corosync_would_not_read_whole_is_rejected)
 	}
 }
 
+TEST(line_that_is_too_long_for_corosync_is_rejected)
+{
+	char text[600];
+
+	(void)snprintf(text, sizeof(text), "#%0509d\n", 0);
+	is(text_read(text), 0);
+	(void)snprintf(text, sizeof(text), "#%0510d\n", 0);
+	is(text_read(text), -EINVAL);
+	has(error, ":2: corosync accepts no line of more than 510 bytes");
+}
+
 TEST(misnamed_logging_section_is_reported)
 {
 	is(text_read("logging {\nlogger_subsys {\nsubsys: qdiskd\ndebug: on\n}\n"
