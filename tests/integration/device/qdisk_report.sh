@@ -73,8 +73,13 @@ link_is_not_followed() {
 	PATH=$tmp/theirs:$PATH qdisk-tool report "$tmp/theirs/archive" && grep -E 'archive[.][[:alnum:]]{6}' "$tmp/linked" &&
 		grep -x kept "$tmp/victim" && tar -tf "$tmp/theirs/archive"
 }
+full_tmpdir_is_named() {
+	mkdir /run/small && mount -t tmpfs -o nr_blocks=1 none /run/small && echo > /run/small/used || return 1
+	! TMPDIR=/run/small qdisk-tool report "$tmp/full" 2> "$tmp/errors" && [ ! -e "$tmp/full" ] &&
+		head -n 1 "$tmp/errors" | grep 'the temporary directory /run/small is full'
+}
 
-plan 43
+plan 44
 check secrets_are_removed report_is_clean first
 check other_facts_remain facts_remain
 check common_words_do_not_cut_messages common_words_remain
@@ -84,6 +89,7 @@ check link_in_place_of_the_archive_is_not_followed link_is_not_followed
 check archive_is_private test "$(stat -c %a "$tmp/first")" = 600
 check dead_daemon_is_listed grep '^status:' "$out/MISSING"
 check existing_file_is_refused existing_file_is_refused
+check full_tmpdir_is_named full_tmpdir_is_named
 echo '<broken' >> /etc/cluster/cluster.conf
 check malformed_file_leaks_nothing report_is_clean second
 check malformed_file_withholds_the_journal grep '^journal: omitted' "$out/MISSING"
