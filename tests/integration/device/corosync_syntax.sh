@@ -10,7 +10,8 @@ if [ "${1:-}" != inside ]; then
 	# shellcheck source=tests/lib/rig/privileges.sh
 	. "$(dirname "$0")/../../lib/rig/privileges.sh"
 	if is_privileged; then
-		exec unshare --net --mount --ipc --pid --fork --kill-child --mount-proc "$0" inside
+		exec unshare --net --mount --ipc --pid --fork --kill-child --mount-proc \
+			"$(dirname "$0")/../../lib/rig/no-sysrq.sh" "$0" inside
 	fi
 fi
 # shellcheck source=tests/integration/device/common.inc

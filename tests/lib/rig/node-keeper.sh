@@ -15,8 +15,14 @@ nap() { read -r -t "$1" <&8 || :; }
 say() { echo "$("$RIG_BIN/mono") ${D##*/} $*" >> "$RIG_ST/events"; }
 runs() { [ -n "${pid[$1]:-}" ] && kill -0 "${pid[$1]}" 2> /dev/null; }
 
+# Like systemd, this does not count corosync as started while node-corosync.sh is still waiting.
+corosync_has_started() {
+	local name
+	runs corosync && read -r name 2> /dev/null < "/proc/${pid[corosync]}/comm" && [ "$name" = corosync ]
+}
+
 # qdiskd needs corosync to start, but not to keep running.
-may_start() { [ ! -e "$D/hold.$1" ] && { [ "$1" = corosync ] || runs corosync; }; }
+may_start() { [ ! -e "$D/hold.$1" ] && { [ "$1" = corosync ] || corosync_has_started; }; }
 
 # keep NAME COMMAND...: start the service if it should run now.
 keep() {
