@@ -40,4 +40,8 @@ start_follows_death() {
 }
 
 # is_served_without NODE: succeed if the client's last answer came from another node.
-is_served_without() { is_served && ! served_by "$1"; }
+is_served_without() {
+	local n
+	n=$(serving_node)
+	[ -n "$n" ] && [ "$n" != "$1" ]
+}
