@@ -14,5 +14,8 @@ is_listed_by_a_peer() {
 	done | grep -qw "${self#n}"
 }
 
-! is_listed_by_a_peer || "$RIG_BUILD/qdisk-hold-corosync" wait
+if is_listed_by_a_peer; then
+	"$RIG_BUILD/qdisk-hold-corosync" wait
+	echo "$("$RIG_BIN/mono") $self corosync released" >> "$RIG_ST/events"
+fi
 exec corosync -f
