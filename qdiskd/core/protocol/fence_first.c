@@ -49,20 +49,14 @@ static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask
 
 /* Return true if the peer has stopped while the disk could not record that: its daemon has exited
  * cleanly, or it was fenced in outage mode. Corosync's news of an exit may be about an earlier daemon,
- * so this does not count against a node that is already awaited.
- *
- * The first read after an outage may find a heartbeat from before the fencing. That must not take back
- * a vote that the fencing has earned; a further heartbeat disproves the stop. */
+ * so this does not count against a node that is already awaited. */
 static bool has_left_without_record(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	const bool stopped = qd_has(s->guard.outage.stopped, id);
 
-	if (qd_has(s->fence_first.nodes, id))
+	if (peer_still_writes(s, m) || qd_has(s->fence_first.nodes, id))
 		return false;
-	if (peer_still_writes(s, m))
-		return stopped && is_cast_here(s);
-	return stopped || m->left_cleanly;
+	return m->left_cleanly || qd_has(s->guard.outage.stopped, id);
 }
 
 static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
@@ -113,6 +107,16 @@ static void forgettable_update(struct qd_state *s, const struct qd_input *in, qd
 
 /* ---- The wait ---- */
 
+/* Record that these members have had quorum without the disk. Their Pacemaker has acted on it, so the
+ * return of the disk must not take it back. Call this before the membership is recorded. */
+static void too_late_update(struct qd_state *s)
+{
+	struct qd_fence_first *f = &s->fence_first;
+
+	f->too_late &= s->cs.members == f->members;
+	f->too_late |= disk_is_lost(s) && is_cast_here(s) && s->cs.quorate && !s->cs.syncing;
+}
+
 /* Return true if a withheld vote would keep Pacemaker from acting, and this node can end the wait. */
 static bool wait_applies(const struct qd_state *s, const struct qd_input *in)
 {
@@ -120,7 +124,7 @@ static bool wait_applies(const struct qd_state *s, const struct qd_input *in)
 		return false;
 	if (node_votes(&s->params, s->cs.members) >= configured_quorum(&s->params))
 		return false;
-	return !disk_is_lost(s);
+	return !disk_is_lost(s) && !s->fence_first.too_late;
 }
 
 /* Return the lost hosts for which this node's own evidence calls for the wait.
@@ -160,6 +164,7 @@ void fence_first_update(struct qd_state *s, const struct qd_input *in)
 	const struct qd_block *master = deciding_block(s);
 	qd_mask hosts;
 
+	too_late_update(s);
 	forgettable_update(s, in, absent);
 	hosts = hosts_update(s, accounted) & absent & ~in->fencing.no_device;
 	f->doubted = (f->doubted | f->forgettable | ~accounted) & absent;
