@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Choose the voting marks that do not expire.
  *
- * A mark may expire only on the assumption that its node has given up the vote by then. A paused node
+ * A mark may expire only on the assumption that its node has withdrawn the vote by then. A paused node
  * cannot do that, and is still quorate when it resumes. The guard therefore keeps the mark of a node that
  * can be power-fenced, until it has been. That wait has no time limit, so a mark may stand in the way
  * only of a node that will do the fencing. See qdisk-protocol(7), "Voting mark". */

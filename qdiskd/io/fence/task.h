@@ -112,7 +112,7 @@ enum fence_msg {
 	FENCE_MSG_DEVICE = 'D',	 /* "METHOD DEVICE AGENT": this agent is starting; for the status */
 	FENCE_MSG_PROBLEM = 'P', /* a short description of a fault; for the status */
 	FENCE_MSG_OUTPUT = 'O',	 /* "agent fence_apc output: ...", after a failure */
-	/* An enum fence_outcome in decimal: the node is fenced, and the task goes on to turn it on. */
+	/* An enum fence_outcome in decimal: the node is fenced, and the task turns it on next. */
 	FENCE_MSG_OUTCOME = 'F',
 };
 

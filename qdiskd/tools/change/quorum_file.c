@@ -115,7 +115,7 @@ static void node_take(const struct walk *w, struct node *node)
 
 /*
  * Advance to the end of the next node's section, and return as walk_next(). corosync numbers the
- * nodes anew in each nodelist section, so a node in a second one would overwrite the first node.
+ * nodes of each nodelist section from 0, so a node in a second one would overwrite the first node.
  */
 static bool walk_next_node(struct walk *w, struct node *node)
 {

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# kvm.sh: check when installed.inc uses KVM. A script stands in for QEMU. Prints TAP.
+# kvm.sh: check when installed.inc uses KVM. A script simulates QEMU. Prints TAP.
 set -u
 cd "$(dirname "$0")/../../.." || exit 99
 # shellcheck source=tests/lib/rig/tap.sh

@@ -128,7 +128,7 @@ add_restores_the_files_when_corosync_hangs() {
 	output=$(node_exec 1 "$RIG_BUILD/qdiskd" -n 2>&1) || output+=" $?"
 	[[ $output == *'corosync is running, but accepts no connection 69' ]]
 }
-# Clients that have given up stay in the backlog of a corosync that hangs.
+# The backlog of a hung corosync keeps the connections that their clients have closed.
 backlog_fill() {
 	node_exec 1 perl -MSocket -e 'do { socket S, AF_UNIX, SOCK_STREAM | Socket::SOCK_NONBLOCK, 0 }
 		while connect S, pack("S a108", AF_UNIX, "\0cmap")'
