@@ -63,7 +63,9 @@ HARDEN := -fstack-protector-strong -fPIE
 ifndef SANITIZE
   HARDEN += $(if $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null 2>/dev/null | grep -w _FORTIFY_SOURCE),,-D_FORTIFY_SOURCE=2)
 endif
-all_cflags = -std=gnu11 $(WARN) $(HARDEN) $(CFLAGS)
+# The language is C23. The compilers of Debian 12 and RHEL 9 know it only by this name.
+standard := -std=gnu2x
+all_cflags = $(standard) $(WARN) $(HARDEN) $(CFLAGS)
 paths = -DQD_SBINDIR='"$(sbindir)"' -DQD_LIBEXECDIR='"$(libexecdir)"' -DQD_HEURISTICSDIR='"$(heuristicsdir)"'
 all_cppflags = -D_GNU_SOURCE -DQD_VERSION='"$(VERSION)"' $(paths) \
 	-Iinclude -iquote qdiskd -iquote cman-shim $(xml_cflags) \
@@ -92,9 +94,8 @@ fence_qdisk_main := qdiskd/tools/agents/fence_qdisk.c
 qdisk-readconf_main := qdiskd/io/config/readconf.c
 qdisk-check-agents_main := qdiskd/io/config/check_agents.c
 qdisk-fence-helper_main := qdiskd/tools/agents/fence_helper.c
-qdisk-query-device_main := qdiskd/io/pacemaker/query_device.c
 qdisk-run-client_main := qdiskd/io/pacemaker/run_client.c
-qdisk-fencer-listener_main := qdiskd/io/pacemaker/listener.c
+qdisk-fencer-client_main := qdiskd/io/pacemaker/fencer_client.c
 qdisk-setup-helper_main := qdiskd/tools/change/helper.c
 qdisk-limit_main := qdiskd/io/system/time_limit_main.c
 qdisk-redact_main := qdiskd/tools/redact/main.c
@@ -105,11 +106,10 @@ qdisk-regenerate_main := cman-shim/cman_tool/regenerate.c
 fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents \
-	qdisk-fence-helper qdisk-query-device qdisk-run-client qdisk-fencer-listener qdisk-setup-helper \
+	qdisk-fence-helper qdisk-run-client qdisk-fencer-client qdisk-setup-helper \
 	qdisk-limit qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
-scripts := qdisk-change qdisk-procedure qdisk-change-node qdisk-setup-common qdisk-cib \
-	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report \
-	qdisk-hold-corosync
+scripts := $(sort $(notdir $(wildcard qdiskd/tools/change/qdisk-*))) qdisk-cib \
+	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
 old_programs := cman_tool fence_node	# linked against libcman, like their CMAN originals
 
 libcman_src := $(sort $(wildcard cman-shim/libcman/*.c))
@@ -178,7 +178,7 @@ $B/libqdisk.a: $(call obj,$(archive_src))
 .SECONDEXPANSION:
 $(programs:%=$B/%): $B/%: $$(call obj,$$($$*_main)) $B/libqdisk.a
 	$(call link,$(if $(filter $*,$(old_programs)),$(with_libcman)) $(libs) $(extra_libs))
-$B/qdisk-query-device $B/qdisk-fencer-listener: extra_libs = $(call pkg_libs,pacemaker-fencing)
+$B/qdisk-fencer-client: extra_libs = $(call pkg_libs,pacemaker-fencing)
 $(old_programs:%=$B/%): | $B/libcman.so.3
 
 $(call obj,$(libcman_src) $(libcman_also)): extra_cppflags = -fPIC -fvisibility=hidden
@@ -254,22 +254,15 @@ playground:
 	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/demo/playground/start.sh
 
 # Benchmarks against other quorum solutions. Finished results are kept in build/bench and are not
-# measured again; remove that directory to start over. BENCH=quick always starts over.
+# measured again; remove that directory to start over.
 .PHONY: bench
 bench:
 	$(Q)tests/lib/tools/packages.sh $(if $(filter cycle,$(BENCH)),--rig,--bench)
 	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(call parts,bench,$(BENCH))
 define bench_main
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B tests/bench/bench.sh 7 power fast cable pause cost
-	$(Q)tests/bench/report.sh $B/bench tests/bench
-endef
-define bench_quick
-	$(Q)$(as_root) rm -rf $B/bench-quick
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_CELLS=$(CURDIR)/$B/bench-quick BENCH_PARALLEL=1 \
-		BENCH_PEERS="qdisk qdisk_short_token two_node two_node_delay qnetd sbd" \
-		tests/bench/bench.sh 5 fast power cable pause
-	$(Q)tests/bench/report.sh $B/bench-quick tests/bench
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_ROUNDS=$(BENCH_ROUNDS) tests/bench/bench.sh
+	$(Q)tests/bench/report.sh $B/bench
 endef
 define bench_commands
 	$(Q)$(build) $(helpers)
@@ -298,23 +291,41 @@ define lint_static
 endef
 lint_format = $(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
 c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
+lint_files := tests/lib/tools/lint_files
+test_c_files = $(shell $(lint_files) c)
+test_macros := -DTESTS='"tests"' -DSIM_COMMIT='"unknown"'
+cppcheck = cppcheck -j $(cores) --quiet --language=c --error-exitcode=1 --inline-suppr \
+	--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE
+clang_tidy = 2>/dev/null xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
+	$(addprefix --extra-arg=,$(standard) $(all_cppflags))
 # Unlike gcc, clang finds the same warnings without optimization.
 define lint_c
 	$(Q)$(build) B=build/clang CC=clang CFLAGS=-O0 WERROR=1 tests >/dev/null
-	$(Q)cppcheck -j $(cores) --quiet --std=c11 --error-exitcode=1 --inline-suppr \
-		--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE \
-		$(c_files)
-	$(Q)printf '%s\n' $(c_files) | xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
-		$(addprefix --extra-arg=,-std=gnu11 $(all_cppflags)) 2>/dev/null
+	$(Q)$(cppcheck) $(c_files)
+	$(Q)printf '%s\n' $(c_files) | $(clang_tidy)
+	$(lint_c-tests)
 endef
-shell_scripts = $(sort $(wildcard tests/*/*.sh tests/*/*/*.sh tests/*/*/*/*.sh \
-	$(addprefix tests/lib/rig/,fence_rig fence_switch ocf_web *_stand_in) \
-	$(addprefix tests/lib/tools/,run coverage days progress root privileged unprivileged) \
-	$(addprefix qdiskd/,*/qdisk-* io/*/qdisk-* tools/*/qdisk-*) \
-	$(addprefix qdiskd/packages/,pcs/qdisk-status pcs/qdisk-pcs *.sh *.bash html/build.sh) \
-	heuristics/* .ci/run))
+# Tests replace functions at link time, which misleads cppcheck's analysis across files. They may include
+# the source file that they test. The path-sensitive analyzer is left out, to save time.
+cppcheck_tests = $(cppcheck) $(test_macros) $(addprefix --suppress=ctu,nullpointer uninitvar ArrayIndex)
+tidy_tests = $(clang_tidy) '--checks=-clang-analyzer-*,-bugprone-suspicious-include'
+define lint_c-tests
+	$(Q)$(lint_files) --check
+	$(Q)$(cppcheck_tests) $(filter-out tests/model/%.h,$(test_c_files))
+	$(Q)printf '%s\n' $(filter-out tests/model/%,$(test_c_files)) | $(tidy_tests) \
+		$(addprefix --extra-arg=,$(test_macros) $(shell $(PKG_CONFIG) --cflags fuse3))
+	$(call tidy_model,guard,lockstep.c)
+	$(call tidy_model,outage,outage_lockstep.c)
+endef
+# $(call tidy_model,MODEL,SOURCE): that file includes Spin's output and the headers in tests/model.
+define tidy_model
+	$(Q)BUILD=$B/clang bash -c '. tests/model/model.inc && includes_generate $(1)'
+	$(Q)echo tests/model/$(2) | $(tidy_tests) --header-filter=tests/model/ \
+		$(addprefix --extra-arg=,-w -DSAFETY -DNOREDUCE -DNOFAIR -isystem$B/clang/spin/$(1))
+endef
 define lint_text
-	$(Q)printf '%s\n' $(shell_scripts) | xargs -P $(cores) -n 8 shellcheck -x
+	$(Q)mkdir -p $B && $(lint_files) shell $B/scriptlets >$B/scripts
+	$(Q)xargs -P $(cores) -n 8 shellcheck -x <$B/scripts
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
 	$(Q)tests/mutants/run.sh --check
 endef
@@ -378,7 +389,7 @@ define installed_files
 	$(call put,755,$(addprefix $B/,qdiskd qdisk-tool fence_qdisk mkqdisk ccs_config_validate),$(sbindir))
 	$(foreach p,$(old_programs),$(call put_made,755,$(call relink,$p),$(sbindir)/$p)$(newline))
 	$(call put,755,$B/check_qdisk,$(pluginsdir))
-	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper query-device run-client fencer-listener setup-helper limit redact regenerate),$(libexecdir))
+	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper run-client fencer-client setup-helper limit redact regenerate),$(libexecdir))
 	$(call put_texts,755,$(scripts:%=$B/%) qdiskd/packages/qdisk-package-hook,$(libexecdir))
 	$(call put,644,cman-shim/ccs/cluster.rng,$(schemadir))
 	$(call put,644,$B/libcman.so.3.0,$(libdir))
@@ -394,15 +405,17 @@ define installed_files
 	$(call put,644,$(addprefix qdiskd/packages/metrics/,qdisk.rules.yml qdisk-board.json),$(datadir)/qdisk/metrics)
 	$(call put_texts,755,qdiskd/packages/events/mail,$(datadir)/qdisk/events)
 	$(call put,644,qdiskd/packages/ansible/qdisk.yml,$(datadir)/qdisk/ansible)
+	$(call put,644,$(wildcard qdiskd/packages/examples/*),$(datadir)/qdisk/examples)
 	$(call put_text,644,qdiskd/packages/qdisk.logrotate,$(logrotatedir)/qdisk)
 	$(call put_text,644,qdiskd/packages/completion.bash,$(completiondir)/qdisk-tool)
 	$(call put_link,qdisk-tool,$(completiondir)/qdiskd)
 	$(call put_link,qdisk-tool,$(completiondir)/mkqdisk)
 	$(foreach s,3 5 7 8,$(call put_texts,644,$(wildcard man/*.$s),$(mandir)/man$s))
 	$(foreach h,$(heuristics),$(call put_made,644,echo .so man7/qdisk-heuristics.7 >,$(mandir)/man8/qdisk-$h.8)$(newline))
+	$(call put_made,644,echo .so man7/qdisk-heuristics.7 >,$(mandir)/man7/ocf_qdisk_health.7)
 endef
 heuristics := ping link san owner
-own_dirs = $(libexecdir) $(heuristicsdir) $(addprefix $(datadir)/qdisk,/metrics /events /ansible /) \
+own_dirs = $(libexecdir) $(heuristicsdir) $(addprefix $(datadir)/qdisk,/metrics /events /ansible /examples /) \
 	$(ocfdir)/qdisk $(sysconfdir)/qdisk/events.d $(sysconfdir)/qdisk $(sysconfdir)/cluster
 
 # cluster.conf contains the passwords of fence devices. An existing directory keeps its mode.
@@ -452,8 +465,8 @@ help:
 	@echo '                  DEMO=failover shows a web server under Pacemaker instead'
 	@echo '                  DEMO=wrong-plug shows a pair that survives a wrong BMC address'
 	@echo '  playground      open a shell with a live pair that you can break'
-	@echo '  bench           compare with two_node, qnetd, sbd and fencing; three hours'
-	@echo '                  BENCH=quick compares only failovers, in fifteen minutes'
+	@echo '  bench           compare with qnetd, two_node and sbd; about an hour'
+	@echo '                  BENCH_ROUNDS=NUMBER repeats each measurement'
 	@echo '                  BENCH=cycle measures the cost of a cycle'
 	@echo '                  BENCH=commands measures the CPU time of the commands'
 	@echo '                  BENCH=cib measures the cost of a large CIB'
@@ -467,7 +480,7 @@ help:
 	@echo '  check-debian13  test the packages on fresh machines with systemd'
 	@echo '  check-release   follow the README on two bare Debian 13 machines'
 	@echo '  lint            check the sources, scripts and manual; LINT= selects:'
-	@echo '                    gcc static (format c text)'
+	@echo '                    gcc static (format c (c-tests) text)'
 	@echo '                    sanitize (sanitize-unit sanitize-sim)'
 	@echo '                    not by default: memory workflow el9'
 	@echo '  coverage        print the line coverage of check; accepts TESTS='
@@ -480,6 +493,6 @@ help:
 	@echo '  soak            run all long tests; many hours; SOAK= selects:'
 	@echo '                    model sample sim memory cman random tasks days everyday'
 	@echo '                    pairs planned rounds reproducible sbuild debian12'
-	@echo '                    unstable installed12 installed13'
+	@echo '                    unstable installed12 installed13 upgrade'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

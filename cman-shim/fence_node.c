@@ -17,6 +17,7 @@
 #include "core/check/config_check.h"
 #include "io/config/config.h"
 #include "io/fence/session.h"
+#include "io/system/clock.h"
 #include "io/system/ipc_owner.h"
 #include "daemon/status/server.h"
 #include "tools/agents/fence_client.h"
@@ -139,6 +140,7 @@ static void on_log(void *arg, enum fence_msg kind, const char *text)
 /* Fence the node, and report a success to qdiskd, so that qdiskd does not fence the node again. */
 static enum fence_outcome fence(struct fence_session *s)
 {
+	const uint64_t began_ms = clock_now_ms();
 	char id[16];
 	uint64_t incarnation;
 	enum fence_outcome outcome;
@@ -147,7 +149,8 @@ static enum fence_outcome fence(struct fence_session *s)
 	incarnation = fence_client_incarnation(STATUS_SOCKET, id);
 	fence_signals_defer();
 	outcome = fence_methods(s);
-	fence_client_fenced(STATUS_SOCKET, id, incarnation, outcome);
+	if (incarnation)
+		(void)fence_client_report(STATUS_SOCKET, id, incarnation, began_ms, outcome);
 	return outcome;
 }
 

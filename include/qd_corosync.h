@@ -10,8 +10,8 @@
  *     daemon therefore sends one in every membership, and whenever another daemon starts;
  *   - a liveness message is sent only while heartbeats are failing or missing, and distinguishes a
  *     node without the disk from a dead one (include/qd_liveness.h);
- *   - a test message is sent periodically, so that a network failure is noticed before corosync
- *     forms a new membership (qdiskd/core/protocol/partition.c).
+ *   - a test message is sent when the token stands still or a peer asks, so that a network failure is
+ *     noticed before corosync forms a new membership (qdiskd/core/protocol/partition.c).
  */
 #ifndef QD_COROSYNC_H
 #define QD_COROSYNC_H
@@ -20,8 +20,33 @@
 #include "qd_race.h"
 
 /**
+ * Return for how long no token must arrive until it counts as standing still: a fifth of the token
+ * timeout. By default, an idle corosync holds the token for slightly less.
+ */
+static inline uint32_t qd_token_still_ms(uint32_t token_ms)
+{
+	return token_ms / 10 * 2;
+}
+
+/**
+ * Return the period at which the adapter looks for a new token. A short consensus timeout leaves the
+ * probes little time before the new membership, so it looks twice as often then.
+ */
+static inline uint32_t qd_token_look_ms(uint32_t token_ms, uint32_t consensus_ms)
+{
+	return qd_token_still_ms(token_ms) / (consensus_ms < token_ms ? 2 : 1);
+}
+
+/** The consent of all other members that this node become ready for outage mode without the disk. */
+struct qd_consent {
+	qd_mask nodes; /* the membership, which is each member's list of nodes; 0 without consent */
+	uint64_t
+		asked_ms; /* when this node sent the oldest of the requests that they have answered */
+};
+
+/**
  * A snapshot of corosync's state. While the daemon is not connected, all fields are 0 except
- * `process_exited` and the two counts that follow it. Times are milliseconds of CLOCK_BOOTTIME.
+ * `process_exited` and the three members that follow it. Times are milliseconds of CLOCK_BOOTTIME.
  */
 struct qd_corosync {
 	bool connected; /* the daemon has a connection to corosync */
@@ -30,6 +55,7 @@ struct qd_corosync {
 	/* There is no connection, and the corosync process is known to have exited. Only this
 	 * proves that it no longer reports quorum to its clients. */
 	bool process_exited;
+	bool restarting;	   /* that process has exited, and a new one accepts connections */
 	uint32_t disconnect_count; /* how often this daemon has lost its connection to corosync */
 	/* How often `members` has been replaced, by a new membership or by a lost connection. A
 	 * reader of snapshots can tell from this whether it has missed a membership. */
@@ -79,7 +105,6 @@ struct qd_corosync {
 	 * take effect in a later membership. qdiskd/io/corosync/echo.h explains how this is
 	 * tracked. */
 	bool stale_cast;	   /* a cast from an earlier membership may count in this one */
-	bool stale_cast_late;	   /* such a cast was executed late, because corosync was stalled */
 	bool stale_cast_inherited; /* the previous daemon may have left such a cast behind */
 	bool vote_in_flight; /* the message for a cast or withdrawal may not have arrived yet */
 	bool cast_in_flight; /* such a message carries a cast */
@@ -87,6 +112,11 @@ struct qd_corosync {
 
 	/* What the daemons report to each other over CPG. See qdiskd/core/protocol/liveness.c. */
 	qd_mask disk_failed; /* members that have reported that their quorum disk has failed */
+	/* Those of them that report being ready for outage mode, and those that report the opposite.
+	 * Neither set has the nodes of a pair, or those that run qdisk 1.0.0. */
+	qd_mask ready, unready;
+	qd_mask asking; /* the `unready` members that ask for this node's consent */
+	struct qd_consent consent;
 	/* Nodes whose qdiskd has sent a message and is not known to have exited. A node that drops
 	 * out of the membership stays in this set. */
 	qd_mask daemons;
@@ -109,7 +139,7 @@ struct qd_corosync {
 	 * the current membership; 0 if there is none. The ack itself was given at some later
 	 * time. */
 	uint64_t liveness_acked_ms;
-	/* The race timings in the settings that the daemons exchange; see daemon/monitor_cluster.c. */
+	/* What the daemons exchange with their settings; see daemon/monitor_cluster.c. */
 	struct qd_announced announced;
 };
 

@@ -74,8 +74,18 @@ struct qd_engine_ops {
 	void (*kill_local_corosync)(void *ctx);
 	/** Ask a peer's corosync to exit. This is best effort, and no result is reported. */
 	void (*kill_peer_corosync)(void *ctx, uint32_t node_id);
-	/** Start fencing a node. Report the result and `incarnation` with qd_engine_fenced(). */
-	void (*fence)(void *ctx, uint32_t node_id, uint64_t incarnation);
+	/**
+	 * Start to ask a peer's fence devices for its power, and cancel an earlier such query. Report
+	 * the answer, if there is one, with qd_engine_power_reported().
+	 */
+	void (*ask_power)(void *ctx, uint32_t node_id);
+	/**
+	 * Have corosync drop the members of `ring` that do not answer, once those in `live` have. The
+	 * all-zero ring cancels the request. This is best effort, and no result is reported.
+	 */
+	void (*end_wait)(void *ctx, struct qd_ring_id ring, qd_mask live);
+	/** Start or stop the task for a node's fencing. Report its results with qd_engine_fence_event(). */
+	void (*fence)(void *ctx, uint32_t node_id, struct qd_fence_order order);
 	/** Return the current score and its maximum, as qd_score_sum() does. */
 	void (*score)(void *ctx, uint32_t *ret_score, uint32_t *ret_max);
 	/** Pet the watchdog, arming it if necessary. */
@@ -239,6 +249,9 @@ void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
  */
 void qd_engine_set_booted(struct qd_engine *engine, bool booted);
 
+/** Pass on qd_guard_set_diskless_start(). Call this before the first tick. */
+void qd_engine_set_diskless_start(struct qd_engine *engine);
+
 /**
  * Take over what the previous daemon has left in two words, and keep qd_memory() there from now
  * on. Call this before the first tick.
@@ -345,32 +358,22 @@ void qd_engine_alarm(struct qd_engine *engine);
  */
 void qd_engine_corosync_changed(struct qd_engine *engine);
 
-/**
- * Report the result of a fencing operation.
- *
- * @param incarnation  the value that was passed to the `fence` operation. If the node has begun a
- *                     new incarnation since, the result is recorded but has no other effect.
- * @param first_hand   the operation is known to have begun after this daemon started, and after the
- *                     node last returned; see qd_needs_first_hand_news()
- */
-void qd_engine_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-		      enum qd_fence_result result, bool first_hand);
+/** Report the result of a task, of another program's fencing, or an administrator's confirmation. */
+void qd_engine_fence_event(struct qd_engine *engine, struct qd_fence_event event);
 
-/** Report an administrator's confirmation that this incarnation of a node is down. It counts as a
- * first-hand success, whether or not the node's fence device is trusted. */
-void qd_engine_confirmed(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation);
-
-/** Pass a report of Pacemaker to qd_hear_of_fencing(). This calls no operation. */
+/** Pass a report of Pacemaker to qd_hear_of_fencing(). This calls no operation but `clock` and `alarm`,
+ * with which it brings the next step forward. */
 void qd_engine_heard(struct qd_engine *engine, const struct qd_fence_news *news);
 
 /** Change the trust in a peer's fence device with qd_distrust(). This calls no operation. */
 void qd_engine_distrust(struct qd_engine *engine, uint32_t node_id, bool distrusted);
 
-/**
- * Submit a request to fence a node. The caller must have checked that the user is authorized. The
- * request is ignored unless qd_fence_check() returns QD_FENCE_STATUS_ALLOWED.
- */
-void qd_engine_fence(struct qd_engine *engine, uint32_t node_id);
+/** Pass on what a peer's fence devices say of its power. */
+void qd_engine_power_reported(struct qd_engine *engine, struct qd_power_report report);
+
+/** Answer fence_qdisk with qd_fence_request(). The caller must have checked that the user is authorized. */
+enum qd_fence_status qd_engine_fence_request(struct qd_engine *engine, uint32_t node_id,
+					     uint64_t requested_ms);
 
 /**
  * Begin or end a maintenance window. The peers learn of it from this node's status block.

@@ -44,8 +44,10 @@ enum {
 
 /** The reason codes of three other events, whose normal case has the code 0. Stored on the disk. */
 enum {
-	QD_DEAD_PATH_TIMEOUT = 1,   /* "node-dead": the node was alive, but wrote no heartbeats */
-	QD_FENCED_FABRIC = 1,	    /* "node-fenced", "pacemaker-fenced": it may still have power */
+	QD_DEAD_PATH_TIMEOUT = 1, /* "node-dead": the node was alive, but wrote no heartbeats */
+	QD_DEAD_STORAGE_LOST =
+		2,	      /* "node-dead": likewise, and its services had lost their storage */
+	QD_FENCED_FABRIC = 1, /* "node-fenced", "pacemaker-fenced": it may still have power */
 	QD_HEURISTIC_TIMED_OUT = 1, /* "heuristic-down": the last run exceeded its timeout */
 	QD_COROSYNC_STALLED = 1, /* "corosync-lost": corosync is connected, but does not respond */
 };
@@ -88,7 +90,7 @@ struct qd_eventlog_event {
 	/* The nodes that are up according to the quorum disk, and corosync's membership. */
 	qd_mask up, members;
 	struct qd_event_detail detail;
-	char name[QD_EVENT_NAME_LEN]; /* such as "node-timed-out"; see qdiskd(8), "EVENTS" */
+	char name[QD_EVENT_NAME_LEN]; /* such as "node-timed-out"; see qdisk-status(5), "EVENTS" */
 	char text[QD_EVENT_TEXT_LEN]; /* the log message */
 };
 

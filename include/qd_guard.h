@@ -15,9 +15,9 @@
  *   3. Vote. A cast passes only with a grant.
  *   4. Release. The mark is cleared when corosync provably no longer counts the vote.
  *   5. Expire. Peers ignore a mark whose block has not changed for vote_expiry_wait. If corosync
- *      may still count the vote shortly before that, the guard has it killed. Rule 6 has the only
- *      exception. A stalled node cannot meet that deadline, so a peer that can fence it keeps
- *      its mark instead; see qd_guard_keep_marks().
+ *      may still need the vote shortly before that, the guard has it killed. Rules 6 and 7 have
+ *      exceptions. A stalled node cannot meet that deadline, so a peer that can fence it keeps
+ *      its mark instead; see qd_guard_keep_marks() and qd_guard_observe_pause().
  *
  * The check covers every slot on the disk, and not only those of the configured nodes, because this
  * node may have missed the addition of another one.
@@ -33,9 +33,13 @@
  *      node has no deadline while a cast would pass; see qd_guard_unrivaled().
  *   7. Majority. A node becomes ready only if no mark may belong to a minority. It may then vote in
  *      any majority. A minority gets no grant while a node outside it has the flag and is not fenced.
+ *      No timeout ends that wait either, so the vote of a majority has no deadline.
+ *   8. Consent. Such a node also becomes ready without the disk, if all other nodes consent. They then
+ *      "doubt" its slot, as does a new daemon that cannot rule out a consent of its predecessor. A
+ *      minority gets no grant while it doubts the slot of a node outside it.
  *
  * The guard is pure: it performs no I/O, reads no clock and allocates no memory. It never sees the
- * protocol's state. qdisk-proof(7) gives the proof, and tests/model/ has the models.
+ * protocol's state. doc/proof.txt gives the proof, and tests/model/ has the models.
  *
  * Conventions for all functions: `params` are the parameters in effect, `id` is a node ID from 1 to
  * QD_NODE_MAX, and times are milliseconds of CLOCK_BOOTTIME. No function can fail, and none keeps a
@@ -55,6 +59,8 @@ struct qd_guard_peer {
 	bool fenced;	     /* the incarnation below has been fenced */
 	uint64_t read_ms;    /* start of the last read of the slot; 0 if there has been none */
 	uint64_t changed_ms; /* when the newest block was first seen */
+	/* Its mark does not expire before this time, because this node has been paused. */
+	uint64_t respite_until_ms;
 
 	/* While the slot is unreadable: the digest of its bytes, and when those were first seen. */
 	uint32_t digest;
@@ -68,6 +74,11 @@ struct qd_guard_peer {
 	qd_mask view, members;
 	qd_mask nodes; /* the nodes in its configuration */
 	struct qd_ring_id ring;
+
+	/* While its slot is doubted: the list of nodes in whose majority it may vote, and how far the
+	 * reads that end the doubt have come. */
+	qd_mask doubt_nodes;
+	uint8_t doubt_evidence;
 };
 
 /** A vote that the guard has passed on to corosync. */
@@ -129,6 +140,7 @@ struct qd_guard {
 		qd_mask view; /* the nodes in that mark */
 		uint32_t quorum;
 		bool completed; /* the write has succeeded */
+		uint64_t submitted_ms;
 		/* The values of grant.until_ms and slot.mark_until_ms that the block justifies. */
 		uint64_t grant_until_ms, mark_until_ms;
 	} write;
@@ -164,6 +176,17 @@ struct qd_guard {
 			inherited; /* the previous daemon's qd_guard_memory(), until it is applied */
 	} outage;
 
+	/* Readiness without the disk. See qdiskd/core/guard/consent.c. */
+	struct {
+		qd_mask doubted; /* the peers that may be ready although their slots lack the flag */
+		qd_mask given;	 /* those of them to which this daemon has consented */
+		bool received;	 /* this node is ready by consent, and has not read its flag back */
+		bool diskless_start; /* see qd_guard_set_diskless_start() */
+		bool has_read;	     /* a read of this daemon has succeeded */
+		bool has_written;    /* a write of this daemon has succeeded */
+		bool retired;	     /* it has submitted a shutdown record */
+	} consent;
+
 	qd_mask keeps;	    /* see qd_guard_keep_marks() */
 	qd_mask kept;	    /* the peers whose marks were not allowed to expire at the last read */
 	qd_mask disk_slots; /* the slots on the disk; 0 until a read has covered all of them */
@@ -195,6 +218,13 @@ void qd_guard_init(struct qd_guard *guard, const struct qd_params *params, uint6
 void qd_guard_set_past_ring(struct qd_guard *guard, struct qd_ring_id ring);
 
 /**
+ * Tell the guard that a daemon, perhaps this one, has been started without the disk since this node last
+ * wrote a shutdown record. The caller must keep that fact on a local disk, where it survives a loss of
+ * power. Call this directly after qd_guard_init().
+ */
+void qd_guard_set_diskless_start(struct qd_guard *guard);
+
+/**
  * Get what the next daemon on this node may take over from this one, so that restarting qdiskd on the
  * last node of a pair neither costs the vote nor gets the absent peer fenced.
  *
@@ -214,6 +244,23 @@ void qd_guard_recall(struct qd_guard *guard, const struct qd_params *params, uin
 /** Adopt corosync's current state. Call this first in every step. */
 void qd_guard_observe_corosync(struct qd_guard *guard, const struct qd_params *params,
 			       const struct qd_corosync *cs, uint64_t now_ms);
+
+/**
+ * Report that the daemon has not run since `since_ms`. Call this before the other observations of the
+ * first step after the pause.
+ *
+ * If the pause has outlasted vote_lifetime, this node has already missed its deadline, and a kill would
+ * help only if another node has run meanwhile. The mark therefore gets qd_guard_respite_ms() to be
+ * renewed. The peers may have been paused too, so none of their marks expires within a longer time.
+ */
+void qd_guard_observe_pause(struct qd_guard *guard, const struct qd_params *params,
+			    uint64_t since_ms, uint64_t now_ms);
+
+/** Return how long a node has to renew its mark after a pause that has outlasted vote_lifetime. */
+static inline uint64_t qd_guard_respite_ms(const struct qd_params *params)
+{
+	return params->device_timeout_ms / 2;
+}
 
 /**
  * Return true if the next read must cover all slots on the disk. Otherwise the slots of the
@@ -259,7 +306,8 @@ void qd_guard_observe_power_off(struct qd_guard *guard, uint32_t id);
 /**
  * Report first-hand news that a peer has stopped: power fencing that began after this daemon started
  * has succeeded, or an administrator has just confirmed that the peer is off. The guard trusts this
- * report. It notices clean shutdowns by itself.
+ * report. It notices clean shutdowns by itself. The fencing must also have begun after this node last
+ * consented to that peer.
  *
  * @param incarnation  the one that had last been read when the fencing began, or 0 if none had. The
  *                     report has no effect if the guard has read another incarnation since.
@@ -279,13 +327,22 @@ void qd_guard_allow_outage_mode(struct qd_guard *guard, bool allowed);
 /* ---- Decisions ---- */
 
 /**
+ * Decide whether this node consents that members become ready without the disk, and doubt their slots if
+ * so. Call this in every step, and retract in that step any consent that it no longer returns.
+ *
+ * @param asking  the members that ask for it
+ * @return the nodes to which the consent may be sent, in the current membership only
+ */
+qd_mask qd_guard_consent(struct qd_guard *guard, const struct qd_params *params, qd_mask asking);
+
+/**
  * Complete a block that is about to be written to this node's slot.
  *
  * @param[in,out] block  a block with an extension. The caller sets QD_EXT_VOTING to ask for a grant
  *                       for the current membership. The guard overwrites that flag, the view,
- *                       QD_EXT_COROSYNC_RESTARTED, QD_EXT_IN_USE, the ring ID, the members, the
- *                       configured nodes, the quorum, the interval and vote_lifetime. The caller
- *                       sets QD_EXT_OUTAGE_MODE to announce outage mode, and lists the peer of a
+ *                       QD_EXT_COROSYNC_RESTARTED, QD_EXT_IN_USE, QD_EXT_DOUBTS, the ring ID, the
+ *                       members, the configured nodes, the quorum, the interval and vote_lifetime. The
+ *                       caller sets QD_EXT_OUTAGE_MODE to announce outage mode, and lists the peer of a
  *                       pair as online to release it. The guard overwrites ext.releases.
  */
 void qd_guard_stamp(struct qd_guard *guard, const struct qd_params *params, struct qd_block *block,
@@ -301,7 +358,7 @@ struct qd_guard_request {
 	bool unregisters;	/* the quorum device is being unregistered */
 
 	/* The marks cannot arbitrate, because the disk is split. This also ends the grant. The guard
-	 * trusts this member; see qdisk-proof(7), "Trusted code". */
+	 * trusts this member; see doc/proof.txt, "Trusted code". */
 	bool forbidden;
 };
 
@@ -312,7 +369,6 @@ enum qd_guard_verdict {
 	QD_GUARD_VOTE,	       /* pass guard->vote to corosync */
 	QD_GUARD_KILL_EXPIRED, /* it may count the vote after the peers stop waiting for the mark */
 	QD_GUARD_KILL_STALE,   /* it may count an older cast in a membership without a grant */
-	QD_GUARD_KILL_LATE,    /* it executed a cast late, and that cast may outlive the daemon */
 	QD_GUARD_KILL_STALLED, /* it is stalled with the vote, and other nodes may be quorate */
 };
 
@@ -349,13 +405,20 @@ static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_m
 /** Return true if this node is ready for outage mode, so that its peers expect it to use that. */
 bool qd_guard_outage_ready(const struct qd_guard *guard, const struct qd_params *params);
 
+/** Return true if this node is not ready, and may ask the current membership for its consent. */
+bool qd_guard_needs_consent(const struct qd_guard *guard, const struct qd_params *params);
+
+/** Return the peers whose slots are doubted, and which would therefore bar a minority from the vote. */
+qd_mask qd_guard_doubted(const struct qd_guard *guard, const struct qd_params *params);
+
 /** Return true if outage mode allows a cast in the current membership, with or without the disk. */
 bool qd_guard_outage_grant(const struct qd_guard *guard, const struct qd_params *params);
 
 /**
  * Return true if no other node could take the vote over, so that a stall or a pause is no reason to
- * end it by force. That holds for a node of a pair that is alone and considers its peer stopped,
- * unless it has a watchdog or params->keeps_vote_deadline is set.
+ * end it by force. That holds for a node of a pair that is alone and considers its peer stopped, and
+ * for a ready node of a larger cluster whose vote counts only in majorities. It never holds with a
+ * watchdog, or if params->keeps_vote_deadline is set.
  */
 bool qd_guard_unrivaled(const struct qd_guard *guard, const struct qd_params *params);
 
@@ -420,6 +483,12 @@ bool qd_guard_quorum_reduced(const struct qd_guard *guard, const struct qd_param
  * node's slot, depends on the quorum disk vote.
  */
 bool qd_guard_quorate_by_device(const struct qd_guard *guard, const struct qd_params *params);
+
+/**
+ * Return true if a cast from an older membership may make the current one quorate, and this node has
+ * not answered that membership yet. An answer without a grant has corosync killed.
+ */
+bool qd_guard_stale_cast_pending(const struct qd_guard *guard, const struct qd_params *params);
 
 /**
  * Return true if the message about a vote is in flight, and corosync would count the vote

@@ -28,15 +28,6 @@ struct qd_latency_times {
 	uint32_t power[QD_LATENCY_POWERS];
 };
 
-/**
- * The type of two unused fields of struct qd_latency. No code reads or writes them, and no disk
- * format or library interface depends on them.
- */
-struct qd_latency_rank {
-	uint32_t bucket;
-	uint32_t below;
-};
-
 /** The statistics of one kind of I/O. Initialize it by setting it to all zeros. */
 struct qd_latency {
 	/* Number of samples since the start. When it reaches UINT32_MAX, the statistics of all
@@ -47,7 +38,6 @@ struct qd_latency {
 	uint32_t recent[QD_LATENCY_RECENT];  /* circular buffer of samples, in microseconds */
 	uint32_t sorted[QD_LATENCY_RECENT];  /* the same samples in ascending order */
 	uint32_t bucket[QD_LATENCY_BUCKETS]; /* histogram of all samples */
-	struct qd_latency_rank median, p99;  /* unused; the results are in `last` and `ever` */
 	struct qd_latency_times times;
 	struct qd_percentiles last, ever; /* results for the last 64 samples and for all samples */
 };

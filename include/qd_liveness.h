@@ -3,13 +3,21 @@
  * The liveness message, which a node sends over CPG to the other members of its partition. It lets
  * them distinguish a node that has lost the quorum disk from a node that is dead.
  *
- * qdisk-protocol(7), "Failure detection", specifies when it is sent.
+ * doc/protocol.txt, "Liveness messages", explains why it is sent.
  * qdiskd/io/corosync/liveness_msg.c encodes it.
  */
 #ifndef QD_LIVENESS_H
 #define QD_LIVENESS_H
 
 #include "qd_format.h"
+
+/** What a node without the disk says about outage mode. The values are part of the wire format. */
+enum qd_readiness {
+	QD_READINESS_UNSTATED, /* it has the disk, or is one of a pair */
+	QD_READINESS_UNREADY,
+	QD_READINESS_ASKS, /* it is not ready, and asks for the consent of the other members */
+	QD_READINESS_READY,
+};
 
 /** The content of a liveness message. If all fields are 0, the node has nothing to report. */
 struct qd_liveness_msg {
@@ -22,6 +30,16 @@ struct qd_liveness_msg {
 	/* The nodes whose liveness the sender acknowledges: they are alive without the quorum disk,
 	 * and no node has fenced them. */
 	qd_mask acked;
+	enum qd_readiness readiness;
+	qd_mask consents; /* the asking nodes to which the sender consents; see qd_guard_consent() */
+	/* The only membership in which that request and that consent may be sent; otherwise zero. */
+	struct qd_ring_id ring;
 };
+
+/** Return true if the message has any content, and must therefore be repeated. */
+static inline bool qd_liveness_msg_repeats(const struct qd_liveness_msg *msg)
+{
+	return msg->disk_failed || msg->probe || msg->acked || msg->consents;
+}
 
 #endif

@@ -38,7 +38,7 @@ struct qd_logmsg {
 int qd_logmsg_level(const struct qd_logmsg *msg);
 
 /**
- * Get the name of the event that a message reports. See qdiskd(8), "EVENTS".
+ * Get the name of the event that a message reports. See qdisk-status(5), "EVENTS".
  *
  * @return a static string such as "node-dead", or NULL if the message is not an event
  */

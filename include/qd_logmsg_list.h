@@ -4,7 +4,7 @@
  * one of the following macros, and include the file to expand the corresponding list.
  *
  * LOGMSG(id, level, event, text) defines a log message. `level` is a syslog priority without the
- * prefix LOG_. `event` is a name from qdiskd(8), "EVENTS", or NULL if the message is not an event.
+ * prefix LOG_. `event` is from qdisk-status(5), "EVENTS", or NULL if the message is not an event.
  * Messages that CMAN's qdiskd also logged keep their wording, because administrators search for
  * them. The text may contain these placeholders for the members of struct qd_logmsg:
  *
@@ -68,6 +68,9 @@ LOGMSG(NODE_DEAD, WARNING, "node-dead",
 LOGMSG(PATH_TIMEOUT, ERR, "node-dead",
        "node %N is declared dead: no heartbeat for %A ms, so path_timeout has expired. Check its "
        "path to the quorum disk")
+LOGMSG(STORAGE_TIMEOUT, ERR, "node-dead",
+       "node %N is declared dead: no heartbeat for %A ms, and its services have lost their "
+       "storage too. Check its storage paths")
 LOGMSG(NODE_EVICTED, WARNING, NULL, "Node %I evicted%S")
 LOGMSG(EVICTION, NOTICE, "node-evicted", "Writing eviction notice for node %I%S")
 LOGMSG(EVICTION_AGAIN, ALERT, NULL, "Writing eviction notice (again) for node %I%S")
@@ -111,9 +114,6 @@ LOGMSG(MARK_CLEARED, DEBUG, NULL,
 LOGMSG(STALE_VOTE, CRIT, NULL,
        "killing corosync: an outdated quorum disk vote could make this partition quorate "
        "although it has lost. Check the cluster network, then restart the cluster services here")
-LOGMSG(LATE_VOTE, CRIT, NULL,
-       "killing corosync: it stalled while receiving the quorum disk vote, and could count that "
-       "vote in the next membership. Restart the cluster services here")
 /* b is an enum qd_lapse_cause. */
 LOGMSG(EXPIRED_VOTE, CRIT, NULL,
        "killing corosync: it may still count the quorum disk vote, which this node can no longer "
@@ -156,8 +156,26 @@ LOGMSG(COROSYNC_BACK, NOTICE, NULL, "corosync is available")
 LOGMSG(COROSYNC_STALLED, ERR, NULL,
        "corosync is not responding; this node keeps writing heartbeats but cannot vote or be "
        "master until corosync recovers")
-LOGMSG(FENCE_WANTED, NOTICE, NULL, "received a request to fence node %N")
+LOGMSG(POWER_ASKED, INFO, NULL, "node %N is silent; asking its fence devices whether it is off")
+LOGMSG(POWER_NOT_ASKED, WARNING, NULL,
+       "node %N is silent, but its fence devices have been asked too often, so corosync waits "
+       "its full time. Check why the node pauses")
+LOGMSG(POWER_REFUTED, ERR, NULL,
+       "node %N kept running after its fence devices had reported it as off; they give no proof "
+       "of death until qdiskd restarts. Check the plug or address")
+LOGMSG(PROVEN_OFF, WARNING, "node-off",
+       "node %N is silent, and its fence devices report it as off, so corosync need not wait for it")
+LOGMSG(PROVEN_DIED, WARNING, "corosync-died",
+       "node %N reports that its corosync has died, so corosync need not wait for it")
 LOGMSG(FENCE_START, WARNING, "fencing-decided", "fencing node %N (attempt %A), because %F")
+LOGMSG(FENCE_JOINED, NOTICE, NULL,
+       "fence %N: Pacemaker is already fencing the node; waiting for the result")
+LOGMSG(FENCE_HEARD, NOTICE, NULL,
+       "fence %N: Pacemaker has fenced the node since its last heartbeat")
+LOGMSG(FENCE_REPORTED, NOTICE, "fence-reported",
+       "fence %N success, reported by fence_qdisk or fence_node")
+LOGMSG(FENCE_CONFIRMED, NOTICE, "fence-confirmed",
+       "fence %N overridden by administrator intervention")
 LOGMSG(FENCE_OK, WARNING, "node-fenced", "fence node %N success")
 /* The agent fences only storage, or its effect is unknown. The node may still be running, so a
  * takeover still waits for its voting mark. */
@@ -187,6 +205,9 @@ LOGMSG(FENCE_TRUSTED, NOTICE, NULL,
 LOGMSG(FENCE_DROPPED, NOTICE, NULL,
        "node %N has returned, so qdiskd stops trying to fence it; a request that has already "
        "been sent may still take effect")
+LOGMSG(FENCE_ABANDONED, NOTICE, NULL,
+       "fence %N abandoned: it is left to the master; a request that has already been sent may "
+       "still take effect")
 LOGMSG(STOPPING, INFO, "stopping", "stopping: withdrawing the vote")
 LOGMSG(HANDED_OVER, INFO, NULL, "handed over the master role to node %N")
 LOGMSG(STOPPED, INFO, NULL, "stopped")
@@ -222,6 +243,9 @@ LOGMSG(OUTAGE_OVER, NOTICE, "outage-ended", "leaving outage mode: the quorum dis
 LOGMSG(OUTAGE_RACE, WARNING, NULL,
        "node %N and the quorum disk are both unreachable; fencing that node in %A ms unless it "
        "returns")
+/* A node of a larger cluster has become ready for outage mode without the disk. */
+LOGMSG(OUTAGE_CONSENT, NOTICE, NULL,
+       "all nodes have consented, so this node can vote in a majority without the quorum disk")
 /* A missing node may be quorate in outage mode. */
 LOGMSG(OUTAGE_WAITS, WARNING, NULL,
        "withholding the quorum disk vote: node %N is unreachable and may still be quorate in "

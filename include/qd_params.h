@@ -3,7 +3,7 @@
  * Derived timeouts, and validation of the configuration.
  *
  * The protocol's timeouts follow from interval, tko and corosync's timeouts. Each formula is
- * defined once, as a function in this header, so that all code uses the same one. qdisk-protocol(7),
+ * defined once, as a function in this header, so that all code uses the same one. doc/protocol.txt,
  * "Timeouts", explains the timeouts and the constraints between them.
  *
  * The functions perform no I/O and allocate nothing. Except for qd_params_resolve(), they expect
@@ -46,7 +46,7 @@ static inline uint64_t qd_heartbeat_timeout_ms(const struct qd_timings *timings)
  * Length of the survivor lease: how long a sole survivor may keep its vote without access to the
  * quorum disk. It covers the failover of a storage array, which takes up to 30 seconds. A node that
  * starts meanwhile must wait equally long, so all nodes need the same value and it is not
- * configurable. The manual describes the lease in qdisk-protocol(7), "Survivor lease".
+ * configurable. The lease is described in doc/protocol.txt, "Survivor lease".
  */
 #define QD_LEASE_MS 40000u
 
@@ -158,7 +158,7 @@ bool qd_evicts_at_tko(const struct qd_config *config);
  * Extend a duration by the worst-case clock drift between two nodes.
  *
  * The clock rates of running nodes are assumed to differ by less than one part in 2 * tko (the
- * assumption bounded-clock-drift in qdisk-proof(7)).
+ * assumption bounded-clock-drift in doc/proof.txt).
  *
  * @param ms  a duration as measured by one node
  * @return the longest duration that another node can measure for it, in milliseconds
@@ -245,7 +245,7 @@ static inline uint32_t qd_cman_consensus_ms(uint32_t token_ms, uint32_t node_cou
 /**
  * Derive the effective parameters from the configuration and validate them.
  *
- * Applies the defaults of qdisk(5), then checks the timing constraints of qdisk-protocol(7). For node
+ * Applies the defaults of qdisk(5), then checks the timing constraints of doc/protocol.txt. For node
  * IDs, votes and totem timeouts, corosync's values override the file's. Keeps no pointers.
  *
  * @param config           parsed configuration, without defaults

@@ -2,7 +2,7 @@
 /*
  * The timings from which the nodes derive the order of a race to fence, and what they have announced
  * to each other about them. The announcements travel over CPG, because a node that races may never
- * have read the quorum disk. See qdisk-protocol(7), "Outage mode".
+ * have read the quorum disk. See doc/protocol.txt, "Outage mode".
  */
 #ifndef QD_RACE_H
 #define QD_RACE_H
@@ -21,6 +21,9 @@ struct qd_announced {
 	qd_mask nodes; /* those whose announcement has arrived; this node's own must return too */
 	qd_mask old;   /* those of `nodes` that run qdisk 1.0.0, which announces no race timings */
 	struct qd_race_timings longest; /* the longest values of the `nodes` that are not old */
+	/* Those of `nodes` that report QD_STORAGE_HANGS or worse, and those that report
+	 * QD_STORAGE_FAILS; see include/qd_storage.h. */
+	qd_mask storage_lost, storage_fails;
 };
 
 /** Return the race timings of a node with these parameters. */

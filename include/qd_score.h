@@ -5,7 +5,7 @@
  * This module decides when each heuristic is to run and how a result changes the score. It runs
  * nothing and reads no clock: the caller executes the commands and reports their outcome. The
  * daemon uses runner.h for that, and the simulator uses simulated commands. Times are milliseconds
- * of CLOCK_BOOTTIME. See qdisk-protocol(7), "Heuristics".
+ * of CLOCK_BOOTTIME. See doc/protocol.txt, "Heuristics".
  */
 #ifndef QD_SCORE_H
 #define QD_SCORE_H

@@ -113,6 +113,11 @@ check_long := $(patsubst %,tests/integration/cluster/%.sh, \
 	fencing/pacemaker_news diagnosis/why configuration/edited_files diagnosis/operator_messages \
 	fencing/fence_coordination disk/other_disks configuration/coordinated_restart \
 	manual/troubleshooting configuration/no_cluster_conf fencing/shared_network random/random_faults)
+# This script runs three clusters at once, which would stall the clusters of other lanes for seconds.
+check_alone := tests/integration/cluster/corosync/corosync_model.sh
+# All scenarios of these scripts are long, so only `make soak SOAK=rounds` runs them.
+check_only_long := tests/integration/cluster/manual/readme_stanza.sh
+check_only_long += tests/integration/cluster/manual/postgresql.sh
 # What users run first, and the main guarantees, on real corosync. The longest script comes first.
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
 	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data \
@@ -148,7 +153,7 @@ needs_mutants = all $(unit_programs) $T/sim
 suite_fuzz = $(check_fuzz)
 suite_device = $(pairs) $(check_device) $(check_heuristics)
 needs_device = all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun $T/cluster/local_user
-suite_cluster = $(lanes) $(check_cman) $(check_cluster)
+suite_cluster = -j 1 $(check_alone) $(lanes) $(check_cman) $(filter-out $(check_alone),$(check_cluster))
 needs_cluster = all $(helpers)
 suites_without_root := unit sim model mutants fuzz
 
@@ -184,8 +189,8 @@ check-all:
 	$(Q)$(build) tests FUZZ=1
 	$(Q)$(as_root) $(run) $(quiet) \
 		$(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) \
-		-j 1 $(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) \
-		$(lanes) $(check_vm) $(check_long) $(filter-out $(check_long),$(check_cluster)) $(check_cman)
+		-j 1 $(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) $(check_alone) \
+		$(lanes) $(check_long) $(filter-out $(check_long) $(check_alone) $(check_only_long),$(check_cluster)) $(check_cman)
 
 # The package builds run this target, which needs only cmocka in addition to the build dependencies.
 .PHONY: check-build
@@ -270,7 +275,7 @@ define whole_soak
 	$(call parts,soak,sim memory cman)
 	$(Q)$(submake) soak-vm
 	$(Q)$(submake) soak SOAK=random SECONDS=1800
-	$(call parts,soak,tasks days everyday pairs planned)
+	$(call parts,soak,tasks days everyday pairs planned upgrade)
 	$(Q)$(submake) soak SOAK=rounds ROUNDS=1
 	$(Q)$(submake) soak SOAK=rounds TESTS="$(with_races)"
 	$(call parts,soak,reproducible sbuild unstable)
@@ -372,9 +377,24 @@ endef
 round_scripts = $(or $(TESTS),$(filter-out %/random_faults.sh,$(check_cluster)) $(check_cman))
 define soak_rounds
 	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)tests/lib/tools/packages.sh --rounds
 	$(Q)$(build) $(needs_cluster)
 	$(Q)for i in $$(seq $(ROUNDS)); do echo "round $$i"; \
 		$(as_root) TESTS_TELL=1 RIG_LONG=1 $(run) -t 3600 -j 2 $(round_scripts) || exit 1; done
+endef
+
+# Upgrade running clusters from release 1.0.0. OLD_TREE may name a source tree of it that is already built.
+# Recording that release's files once more shows that tests/unit/data/released can still be reproduced.
+released_commit := 830e9c2a
+old_tree = $(abspath $(or $(OLD_TREE),$B/released))
+define soak_upgrade
+	$(Q)tests/lib/tools/packages.sh --all
+	$(Q)$(build) all $(helpers)
+	$(if $(OLD_TREE),,$(Q)git archive -o $B/released.tar $(released_commit))
+	$(if $(OLD_TREE),,$(Q)mkdir -p $(old_tree) && tar -xf $B/released.tar -C $(old_tree))
+	$(if $(OLD_TREE),,$(Q)$(build) -C $(old_tree) B=build all)
+	$(Q)$(as_root) OLD_TREE=$(old_tree) RECORD_TO=$(CURDIR)/$B/recorded TESTS_TELL=1 $(run) -t 7100 \
+		tests/integration/upgrade/record.sh tests/integration/upgrade/rolling.sh
 endef
 
 # Build the Debian and RPM packages twice, and compare them.

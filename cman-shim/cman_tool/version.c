@@ -112,7 +112,7 @@ static uint32_t votes_needed(const struct cman_tool_conf *conf, struct tally tal
 	return (expected != QD_UNSET ? expected : tally.node_votes) / 2 + 1;
 }
 
-/* An absent node keeps advertising the current quorum; see qdisk-protocol(7), "Quorum mismatch". */
+/* An absent node keeps advertising the current quorum; see doc/protocol.txt, "Quorum mismatch". */
 static bool keeps_disk_votes(cman_handle_t handle, struct tally tally)
 {
 	cman_extra_info_t info;

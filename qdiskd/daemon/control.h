@@ -17,11 +17,4 @@
  */
 size_t control_handle_request(void *arg, const char *text, bool root, char *ret_text, size_t size);
 
-struct daemon;
-
-/** Treat each confirmation that Pacemaker has reported like the request "fence-ack", as soon as that
- * request would be granted. It never accepts outdated data. During the startup wait, a fencing
- * by Pacemaker must meet the same conditions. Call this at each tick. */
-void control_tick(struct daemon *d);
-
 #endif

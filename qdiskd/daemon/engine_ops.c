@@ -21,6 +21,7 @@
 #include "disk_io.h"
 #include "events.h"
 #include "exit_status.h"
+#include "fence_proof.h"
 #include "fence_trust.h"
 #include "fencing.h"
 #include "heuristics.h"
@@ -30,6 +31,8 @@
 #include "monitor_fence.h"
 #include "pacemaker_wake.h"
 #include "pacemaker_watch.h"
+#include "power_query.h"
+#include "problem_log.h"
 #include "process.h"
 #include "reload.h"
 #include "restart_exec.h"
@@ -120,6 +123,13 @@ static void op_kill_peer_corosync(void *ctx, uint32_t node_id)
 	cs_kill_peer(d->cs, node_id, "evicted by qdiskd");
 }
 
+static void op_end_wait(void *ctx, struct qd_ring_id ring, qd_mask live)
+{
+	struct daemon *d = ctx;
+
+	cs_end_wait(d->cs, ring, live);
+}
+
 static void op_send_liveness(void *ctx, struct qd_liveness_msg message)
 {
 	struct daemon *d = ctx;
@@ -174,10 +184,11 @@ static void op_publish(void *ctx, const struct qd_state *state, uint64_t now_ms,
 	struct daemon *d = ctx;
 
 	snapshot_take(d, state, now_ms, wall_s);
+	cs_traffic_test(d->cs, qd_traffic_test_wanted(state));
 	values_check(d);
 	problems_log(d, now_ms);
+	power_queries_expire(d);
 	status_publish(&d->status_threads, &d->snapshot);
-	fencing_track_peers(d, state);
 	pacemaker_wake_update(d);
 	events_check_corosync(d, state);
 	reload_cycle_ended(d);
@@ -332,7 +343,9 @@ int engine_ops_open(struct daemon *d)
 		.unregister = op_unregister,
 		.kill_local_corosync = op_kill_local_corosync,
 		.kill_peer_corosync = op_kill_peer_corosync,
-		.fence = fencing_request,
+		.ask_power = power_query_start,
+		.end_wait = op_end_wait,
+		.fence = fencing_order,
 		.score = heuristics_score,
 		.pet = daemon_watchdog_pet,
 		.send_liveness = op_send_liveness,
@@ -350,8 +363,11 @@ int engine_ops_open(struct daemon *d)
 	qd_engine_set_booted(&d->engine, booted);
 	if (guard && startup)
 		qd_engine_set_memory(&d->engine, guard, startup);
+	if (d->disk.diskless_start)
+		qd_engine_set_diskless_start(&d->engine);
 	pacemaker_watch_begin(d);
 	fence_trust_begin(d);
+	fence_proof_begin(d);
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));

@@ -2,7 +2,7 @@
 /*
  * Turn the protocol's log messages into events, count them for the status, and report them to the
  * log, the event log on the quorum disk and the hooks in /etc/qdisk/events.d. See qdiskd(8),
- * "EVENTS".
+ * "HOOKS".
  *
  * One shell at a time runs the hooks, with a deadline. Further events wait in a short queue, and
  * are only counted if it is full. The cycle never waits for any of this.
@@ -77,9 +77,8 @@ static const char *corosync_event(struct daemon *d, bool back)
 
 static bool kills_corosync(enum qd_logmsg_id id)
 {
-	return id == QD_LOGMSG_STALE_VOTE || id == QD_LOGMSG_LATE_VOTE ||
-	       id == QD_LOGMSG_EXPIRED_VOTE || id == QD_LOGMSG_STALLED_VOTE ||
-	       id == QD_LOGMSG_STALE_VIEW;
+	return id == QD_LOGMSG_STALE_VOTE || id == QD_LOGMSG_EXPIRED_VOTE ||
+	       id == QD_LOGMSG_STALLED_VOTE || id == QD_LOGMSG_STALE_VIEW;
 }
 
 const char *events_classify(struct daemon *d, const struct qd_logmsg *msg)
@@ -131,6 +130,8 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 		detail.reason = QD_EVENT_REASON(QD_REASON_OTHER_PARTITION);
 	else if (msg->id == QD_LOGMSG_PATH_TIMEOUT)
 		detail.reason = QD_DEAD_PATH_TIMEOUT;
+	else if (msg->id == QD_LOGMSG_STORAGE_TIMEOUT)
+		detail.reason = QD_DEAD_STORAGE_LOST;
 	else if (msg->id == QD_LOGMSG_FENCE_START)
 		detail.reason = (uint8_t)msg->b;
 	else if (msg->id == QD_LOGMSG_FENCE_FABRIC)
@@ -138,7 +139,8 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 	else if (msg->id == QD_LOGMSG_COROSYNC_STALLED)
 		detail.reason = QD_COROSYNC_STALLED;
 	if (msg->id == QD_LOGMSG_NODE_DEAD || msg->id == QD_LOGMSG_PATH_TIMEOUT ||
-	    msg->id == QD_LOGMSG_IO_IN_FLIGHT || msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
+	    msg->id == QD_LOGMSG_STORAGE_TIMEOUT || msg->id == QD_LOGMSG_IO_IN_FLIGHT ||
+	    msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
 		detail.age_ms = msg->a < UINT32_MAX ? (uint32_t)msg->a : UINT32_MAX;
 	return detail;
 }

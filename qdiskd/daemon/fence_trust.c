@@ -16,6 +16,9 @@
 /* The pause after a helper that has failed. */
 #define RETRY_MS 60000u
 
+/* For this long, fence_trust_is_current() accepts the last reading of the devices. */
+#define CURRENT_MS 5000u
+
 static qd_mask peers(const struct daemon *d)
 {
 	return d->params.nodes & ~qd_bit(d->params.node_id);
@@ -46,13 +49,19 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	struct daemon *d = arg;
 	struct fence_trust *t = &d->fence_trust;
 	char powered_off, applies;
+	unsigned digest;
 	int names_at = 0;
 
 	if (kind != FENCE_MSG_RESULT ||
-	    sscanf(text, "%c %c %n", &powered_off, &applies, &names_at) != 2) {
+	    sscanf(text, "%c %c %8x %n", &powered_off, &applies, &digest, &names_at) != 3) {
 		log_line(kind == FENCE_MSG_PROBLEM ? LOG_WARNING : LOG_DEBUG, "%s", text);
 		return;
 	}
+	t->examined |= qd_bit(t->node);
+	t->examined_ms[t->node - 1] = daemon_now_ms();
+	t->digest[t->node - 1] = digest;
+	if (t->node == d->params.node_id)
+		return;
 	t->powered_off = mask_with(t->powered_off, t->node, powered_off == '1');
 	t->recorded = mask_with(t->recorded, t->node, applies == '1');
 	(void)snprintf(t->devices[t->node - 1], STATUS_DEVICES_LEN, "%s", text + names_at);
@@ -73,13 +82,15 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	t->retry_ms[t->node - 1] = now_ms + RETRY_MS;
 }
 
-static void task_start(struct daemon *d, uint32_t id, uint64_t now_ms)
+static void task_start_if_idle(struct daemon *d, uint32_t id, uint64_t now_ms)
 {
 	const struct fence_task task =
 		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
 	struct fence_trust *t = &d->fence_trust;
 	const char *name = FENCE_TASK_TRUST_REVIEW;
 
+	if (t->helper.running || now_ms < t->retry_ms[id - 1])
+		return;
 	t->node = id;
 	t->was_distrusted = qd_has(d->engine.state.distrusted, id);
 	t->due &= ~qd_bit(id);
@@ -104,7 +115,7 @@ static void changes_notice(struct daemon *d)
 		return;
 	t->resets = d->fence_monitor.resets;
 	t->devices_digest = digest;
-	t->due = peers(d);
+	t->due = d->params.nodes;
 	memset(t->retry_ms, 0, sizeof(t->retry_ms));
 }
 
@@ -114,10 +125,22 @@ void fence_trust_tick(struct daemon *d)
 	const uint64_t now_ms = daemon_now_ms();
 
 	changes_notice(d);
-	for_each_node (id, (t->due | (d->engine.state.distrusted ^ t->recorded)) & peers(d)) {
-		if (!t->helper.running && now_ms >= t->retry_ms[id - 1])
-			task_start(d, id, now_ms);
-	}
+	for_each_node (id, (t->due | (d->engine.state.distrusted ^ t->recorded)) & peers(d))
+		task_start_if_idle(d, id, now_ms);
+
+	/* This node's own devices matter only for the status, so they come last. */
+	if (qd_has(t->due, d->params.node_id))
+		task_start_if_idle(d, d->params.node_id, now_ms);
+}
+
+bool fence_trust_is_current(struct daemon *d, uint32_t id)
+{
+	struct fence_trust *t = &d->fence_trust;
+
+	if (qd_has(t->examined, id) && daemon_now_ms() < t->examined_ms[id - 1] + CURRENT_MS)
+		return true;
+	t->due |= qd_bit(id);
+	return false;
 }
 
 struct qd_event_detail fence_trust_name_devices(const struct fence_trust *t, uint32_t id,

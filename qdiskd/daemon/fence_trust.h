@@ -14,6 +14,9 @@ struct daemon;
 struct fence_trust {
 	qd_mask powered_off; /* the nodes for which a success of Pacemaker means a loss of power */
 	char devices[QD_NODE_MAX][STATUS_DEVICES_LEN]; /* their names, such as "a or b"; or "" */
+	qd_mask examined; /* the nodes, including this one, for which the next two are known */
+	uint32_t digest[QD_NODE_MAX];	   /* changes with their devices; 0 if they have none */
+	uint64_t examined_ms[QD_NODE_MAX]; /* when the devices were last read */
 	qd_mask recorded;  /* the nodes for which a file records a false success that applies */
 	qd_mask unchecked; /* those whose file has not been compared with the devices yet */
 	qd_mask due;	   /* the nodes whose devices may have changed since they were examined */
@@ -33,6 +36,9 @@ void fence_trust_begin(struct daemon *d);
 /** Start a helper if a record must be written or removed, or if devices may have changed. Call this at
  * each tick. */
 void fence_trust_tick(struct daemon *d);
+
+/** Return true if the node's devices were read moments ago. Otherwise, have them read again. */
+bool fence_trust_is_current(struct daemon *d, uint32_t id);
 
 /**
  * Append " by " and the names of a peer's fence devices to a message, if they are known.

@@ -37,11 +37,12 @@ bool fence_log_limit_hides(struct fence_log_limit *w, const struct qd_logmsg *ms
 		return false;
 	if (msg->id == QD_LOGMSG_FENCE_START)
 		attempt_started(w, msg->node, msg->a, at_s);
-	quiet = (msg->id == QD_LOGMSG_FENCE_START || msg->id == QD_LOGMSG_FENCE_FAILED) &&
+	quiet = (msg->id == QD_LOGMSG_FENCE_START || msg->id == QD_LOGMSG_FENCE_JOINED ||
+		 msg->id == QD_LOGMSG_FENCE_HEARD || msg->id == QD_LOGMSG_FENCE_FAILED) &&
 		qd_has(w->quiet, msg->node);
 	if (msg->id == QD_LOGMSG_FENCE_FAILED || msg->id == QD_LOGMSG_FENCE_OK ||
 	    msg->id == QD_LOGMSG_FENCE_FABRIC || msg->id == QD_LOGMSG_FENCE_DROPPED ||
-	    msg->id == QD_LOGMSG_FENCE_UNDEFINED)
+	    msg->id == QD_LOGMSG_FENCE_UNDEFINED || msg->id == QD_LOGMSG_FENCE_ABANDONED)
 		w->running &= ~qd_bit(msg->node);
 	return quiet;
 }

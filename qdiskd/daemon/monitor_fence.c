@@ -61,10 +61,18 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	struct fence_monitor *r = &((struct daemon *)arg)->fence_monitor;
 
 	r->agent_ran |= kind == FENCE_MSG_STEP;
+	if (kind == FENCE_MSG_RESULT)
+		r->power = fence_power_parse(text);
 	if (kind == FENCE_MSG_PROBLEM && !r->first_problem[0])
 		(void)snprintf(r->first_problem, sizeof(r->first_problem), "%s", text);
 	log_line(kind == FENCE_MSG_REASON || kind == FENCE_MSG_OUTPUT ? LOG_WARNING : LOG_DEBUG,
 		 "%s", text);
+}
+
+static void power_record(struct fence_monitor *r, qd_mask nodes, enum qd_power power)
+{
+	r->reported_on = power == QD_POWER_ON ? r->reported_on | nodes : r->reported_on & ~nodes;
+	r->power_news |= nodes;
 }
 
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -77,6 +85,8 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	r->took_ms[id - 1] =
 		r->agent_ran && outcome != FENCE_UNDEFINED ? (uint32_t)(now_ms - r->started_ms) : 0;
 	fence_monitor_record(d, id, outcome, r->first_problem);
+	if (outcome != FENCE_PENDING)
+		power_record(r, qd_bit(id), r->power);
 }
 
 /* Return the task that tests the node's devices, or NULL if none of them can be tested. Pacemaker's
@@ -105,6 +115,7 @@ static void test(struct daemon *d, uint32_t id, uint64_t now_ms)
 	r->node = id;
 	r->started_ms = now_ms;
 	r->agent_ran = false;
+	r->power = QD_POWER_UNKNOWN;
 	r->first_problem[0] = '\0';
 }
 
@@ -116,6 +127,7 @@ void fence_monitor_test_soon(struct daemon *d, uint32_t id)
 	if (r->node == id)
 		fence_monitor_stop(d);
 	r->due_ms[id - 1] = 0;
+	power_record(r, qd_bit(id), QD_POWER_UNKNOWN);
 }
 
 bool fence_monitor_cannot_fence(const struct fence_monitor *r, uint32_t id)
@@ -177,6 +189,7 @@ void fence_monitor_reset(struct daemon *d)
 	fence_monitor_stop(d); /* a running test has the previous configuration */
 	d->fence_monitor.period_ms = hour_ms;
 	d->fence_monitor.resets++;
+	power_record(&d->fence_monitor, d->fence_monitor.reported_on, QD_POWER_UNKNOWN);
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
 		d->fence_monitor.failures[id - 1] = 0;
 		d->fence_monitor.due_ms[id - 1] = at_ms;

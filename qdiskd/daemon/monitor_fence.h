@@ -16,6 +16,7 @@ struct fence_monitor {
 	uint32_t node;	     /* the node whose devices are being tested; 0 if none */
 	uint64_t started_ms; /* of that test */
 	bool agent_ran;	     /* that test has run an agent, not only asked Pacemaker */
+	enum qd_power power; /* what the devices have reported in that test */
 	char first_problem[STATUS_REASON_LEN]; /* of that test; "" if none so far */
 	uint64_t due_ms[QD_NODE_MAX];	       /* when to test next */
 	uint32_t failures[QD_NODE_MAX];	       /* consecutive failed tests */
@@ -23,6 +24,9 @@ struct fence_monitor {
 	char problem[QD_NODE_MAX][STATUS_REASON_LEN]; /* what is failing; "" if nothing */
 	qd_mask degraded;     /* nodes that have a problem, but can still be fenced */
 	qd_mask reported_off; /* running nodes that one of their devices reports as off */
+	/* The nodes whose present devices have reported QD_POWER_ON in their last test, and those for
+	 * which that is news. power_query.c clears the second set. */
+	qd_mask reported_on, power_news;
 
 	/* Set by unfence.c: this node's reservation key is missing, or cannot be read. */
 	bool own_key_fails;

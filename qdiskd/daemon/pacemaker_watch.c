@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Follow the settings and the state of the local Pacemaker, without ever waiting for it.
  *
+ * The listener (io/pacemaker/fencer_client.h) is the only source of the fencer's state and results.
+ *
  * The helper program takes a survey (io/pacemaker/survey.h) as soon as Pacemaker has rewritten its
  * CIB file, which it does at its start and at every change of the configuration, and whenever
  * corosync's membership has changed. That survey comes before Pacemaker has reacted to the change,
@@ -10,6 +12,7 @@
  * On a node of Proxmox VE without Pacemaker, the same surveys follow the guests. */
 #include "pacemaker_watch.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/inotify.h>
@@ -20,6 +23,7 @@
 #include "clock.h"
 #include "daemon.h"
 #include "monitor_fence.h"
+#include "io/pacemaker/fencer_client.h"
 #include "io/system/file.h"
 #include "io/system/host.h"
 #include "io/system/log.h"
@@ -34,6 +38,11 @@
 #define REACTION_MS	   10000u
 #define SETTLING_PERIOD_MS 2000u
 #define SETTLING_LIMIT_MS  90000u
+
+/* The pause after a listener that has ended without a report. */
+#define LISTENER_RETRY_MS 10000u
+
+#define ASK_PERIOD_MS 1000u
 
 static void change_record(struct pacemaker_watch *w, uint64_t now_ms)
 {
@@ -184,122 +193,102 @@ static void survey_start(struct daemon *d, uint64_t now_ms)
 		on_done(d, FENCE_FAILED, now_ms);
 }
 
-/* ---- The settings ---- */
+/* ---- The fencer ---- */
 
-static enum qd_pacemaker_fencing fencing_of(const struct survey *survey)
+static bool event_pass_on(struct daemon *d, const char *text)
 {
-	if (survey->cluster.maintenance_mode || survey->cluster.fencing_disabled)
-		return QD_PACEMAKER_SUSPENDS;
-	return survey->state == SURVEY_RUNNING ? QD_PACEMAKER_FENCES : QD_PACEMAKER_ABSENT;
+	struct qd_fencer_event e = { .heard_ms = daemon_now_ms() };
+	char result, action;
+
+	_Static_assert(QD_FENCER_NAME_LEN == 64, "the format has the size of the names");
+	if (sscanf(text, "%c %u %c %" SCNu64 " %" SCNu64 " %u %u %63s %63s", &result, &e.target,
+		   &action, &e.began_after_ms, &e.ended_after_ms, &e.origin, &e.executor, e.client,
+		   e.device) != 9)
+		return false;
+	e.result = (enum qd_fencer_result)result;
+	e.action = (enum qd_fencer_action)action;
+	if (qd_has(d->params.nodes, e.target) && e.target != d->params.node_id)
+		d->pacemaker.on_event(d, &e);
+	return true;
 }
 
-/* Return true if qdiskd fences some peer with the methods of cluster.conf. */
-static bool has_fence_methods(const struct daemon *d)
+static void on_listener_message(void *arg, enum fence_msg kind, const char *text)
 {
-	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
-		if (qd_config_fences_with_methods(&d->config, id))
-			return true;
+	struct daemon *d = arg;
+	struct qd_fencer_view *fencer = &d->pacemaker.fencer;
+	uint64_t pending, read_ms;
+
+	if (kind == FENCE_MSG_SURVEY &&
+	    sscanf(text, "%" SCNu64 " %" SCNu64, &pending, &read_ms) == 2) {
+		fencer->pending = (qd_mask)pending;
+		fencer->read_ms = read_ms;
+	} else if (kind != FENCE_MSG_RESULT || !event_pass_on(d, text)) {
+		log_line(kind == FENCE_MSG_OUTPUT ? LOG_WARNING : LOG_DEBUG, FENCER_CLIENT ": %s",
+			 text);
+		return;
 	}
-	return false;
+	if (!fencer->listening_ms)
+		fencer->listening_ms = daemon_now_ms();
+	d->pacemaker.next_listener_ms = 0;
 }
 
-/* A Pacemaker that is stopped, is in maintenance mode or has fencing switched off fences the absent
- * nodes as soon as that ends, so only the configuration counts. In outage mode, qdiskd asks for
- * their fencing even if the CIB is empty, and would succeed as soon as that has been restored. */
-static enum qd_startup_fencing startup_fencing_of(const struct daemon *d)
+static void on_listener_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 {
-	const struct survey *survey = &d->pacemaker.survey;
+	struct pacemaker_watch *w = &((struct daemon *)arg)->pacemaker;
 
-	if (!survey->would_fence && !has_fence_methods(d) && !d->params.outage_mode)
-		return QD_STARTUP_NOTHING_FENCES;
-	return survey->no_startup_fencing ? QD_STARTUP_FORBIDS_FENCING : QD_STARTUP_FENCES;
-}
-
-/* The state of Pacemaker limits fencing only if this node has no means of its own. */
-static enum qd_fencer fencer_of(const struct daemon *d)
-{
-	const struct survey *survey = &d->pacemaker.survey;
-
-	if (d->config.fence != QD_FENCE_AUTO && d->config.fence != QD_FENCE_PACEMAKER)
-		return QD_FENCER_READY;
-	if (has_fence_methods(d))
-		return QD_FENCER_READY;
-	if (survey->state == SURVEY_STOPPED)
-		return QD_FENCER_STOPPED;
-	return survey->needs_quorum || survey->state == SURVEY_PENDING ? QD_FENCER_NEEDS_QUORUM
-								       : QD_FENCER_READY;
-}
-
-static bool peer_device_fails(const struct daemon *d)
-{
-	/* A node needs its own reservation key to remove that of a peer. */
-	if (d->fence_monitor.own_key_fails)
-		return true;
-	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
-		if (fence_monitor_cannot_fence(&d->fence_monitor, id))
-			return true;
+	(void)outcome;
+	if (w->fencer.listening_ms) {
+		/* Pacemaker has probably stopped, and has then forgotten all confirmations. */
+		pacemaker_watch_refresh(w, now_ms);
+	} else {
+		log_line(
+			w->next_listener_ms ? LOG_DEBUG : LOG_WARNING, FENCER_CLIENT
+			" has failed; until it works, a node may be fenced twice, and only 'qdisk-tool fence-ack' can confirm that a node is down");
+		w->next_listener_ms = now_ms + LISTENER_RETRY_MS;
 	}
-	return false;
+	w->fencer = (struct qd_fencer_view){ 0 };
 }
 
-static enum status_suspension suspension_of(const struct daemon *d)
-{
-	const struct pacemaker_cluster *cluster = &d->pacemaker.survey.cluster;
-
-	if (cluster->maintenance_mode)
-		return STATUS_SUSPENDED_MAINTENANCE;
-	if (cluster->fencing_disabled)
-		return STATUS_SUSPENDED_DISABLED;
-	if (d->engine.fencing.pacemaker == QD_PACEMAKER_ABSENT && d->engine.state.suspension.peers)
-		return STATUS_SUSPENDED_BY_PEER;
-	return STATUS_NOT_SUSPENDED;
-}
-
-/* A daemon that has just started must not vote before it knows the policy. */
-static bool fences_first(const struct survey *survey)
-{
-	if (survey->state == SURVEY_PENDING)
-		return true;
-	return survey->cluster.freezes && !survey->needs_quorum && !survey->may_leave_running;
-}
-
-static struct qd_fencing_input input_of(const struct daemon *d)
-{
-	const struct survey *survey = &d->pacemaker.survey;
-
-	return (struct qd_fencing_input){
-		.pacemaker = fencing_of(survey),
-		.fencer = fencer_of(d),
-		.startup = startup_fencing_of(d),
-		.forgotten = d->pacemaker.confirmed & survey->cluster.nodes.unclean,
-		.no_device = survey->cluster.no_device,
-		.pacemaker_may_run =
-			survey->state != SURVEY_ABSENT && survey->state != SURVEY_STOPPED,
-		.fences_first = fences_first(survey),
-		.pacemaker_starts =
-			survey->state == SURVEY_RUNNING && !survey->cluster.nodes.online,
-		.may_leave_running = survey->may_leave_running,
-		.guests = survey->guests,
-		.device_fails = peer_device_fails(d),
-	};
-}
-
-void pacemaker_watch_tick(struct daemon *d)
+void pacemaker_watch_listen(struct daemon *d, pacemaker_event_fn on_event)
 {
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t now_ms = daemon_now_ms();
 
-	if (w->members != d->cs_state.members && w->survey.state != SURVEY_ABSENT) {
+	if (w->listener.running || now_ms < w->next_listener_ms || w->survey.state == SURVEY_ABSENT)
+		return;
+	w->on_event = on_event;
+	w->listener = (struct fence_helper){ .on_message = on_listener_message,
+					     .done = on_listener_done,
+					     .arg = d };
+	if (fence_listener_start(&w->listener, &d->runner, now_ms) != 0)
+		on_listener_done(d, FENCE_FAILED, now_ms);
+}
+
+void pacemaker_watch_ask(struct daemon *d)
+{
+	struct pacemaker_watch *w = &d->pacemaker;
+
+	if (!w->fencer.listening_ms || daemon_now_ms() < w->next_ask_ms)
+		return;
+	w->next_ask_ms = daemon_now_ms() + ASK_PERIOD_MS;
+	runner_signal(&d->runner, w->listener.slot, LISTENER_ASK_SIGNAL);
+}
+
+/* ---- The tick ---- */
+
+void pacemaker_watch_tick(struct daemon *d)
+{
+	struct pacemaker_watch *w = &d->pacemaker;
+	const qd_mask exited = d->engine.state.proofs.exited;
+	const uint64_t now_ms = daemon_now_ms();
+
+	if ((w->members != d->cs_state.members || (exited & ~w->exited)) &&
+	    w->survey.state != SURVEY_ABSENT) {
 		change_record(w, now_ms);
 		w->superseded = true;
 	}
 	w->members = d->cs_state.members;
+	w->exited = exited;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);
-	qd_engine_set_fencing(&d->engine, input_of(d));
-	d->snapshot.suspension = suspension_of(d);
-	d->snapshot.fences_first = d->params.fencing &&
-				   d->pacemaker.survey.state == SURVEY_RUNNING &&
-				   fences_first(&d->pacemaker.survey) &&
-				   d->snapshot.suspension == STATUS_NOT_SUSPENDED;
 }

@@ -11,7 +11,9 @@
 #include "io/pacemaker/cib.h"
 #include "daemon.h"
 #include "exit_status.h"
+#include "qd_score.h"
 #include "core/params/corosync_conf.h"
+#include "core/params/setting_table.h"
 
 static void complain(const char *text)
 {
@@ -76,6 +78,38 @@ static void print_mistakes(const struct daemon *d)
 	}
 }
 
+/* Print the effective values of a topic as one comment, which ends with `suffix`. */
+static void topic_print(enum setting_topic topic, const struct qd_params *p, const char *suffix)
+{
+	const char *separator = "# ";
+
+	for_each_setting (r, NULL) {
+		if (r->topic != topic)
+			continue;
+		if (setting_get(r, p) == QD_NEVER)
+			printf("%s%s never", separator, r->name);
+		else
+			printf("%s%s %u%s", separator, r->name, setting_get(r, p),
+			       r->is_ms ? " ms" : "");
+		separator = ", ";
+	}
+	puts(suffix);
+}
+
+/* The commands are left out, because they may contain passwords. */
+static void heuristics_print(const struct qd_config *config, const struct qd_params *p)
+{
+	struct qd_score score;
+
+	qd_score_init(&score, config, p, 0);
+	for (uint32_t i = 0; i < score.count; i++) {
+		const struct qd_heuristic_state *h = &score.heuristic[i];
+
+		printf("# heuristic %u: score %u, interval %u ms, tko %u, timeout %u ms\n", i + 1,
+		       h->score, h->interval_ms, h->tko, h->timeout_ms);
+	}
+}
+
 int print_config_report(const struct daemon *d)
 {
 	const struct qd_params *p = &d->params;
@@ -83,20 +117,18 @@ int print_config_report(const struct daemon *d)
 	print_mistakes(d);
 	printf("# %s: %s\n", d->config.file,
 	       d->findings.errors ? "rejected; see the errors above" : "valid");
-	printf("# token %u ms, consensus %u ms%s\n", p->token_ms, p->consensus_ms,
-	       d->cs_config.known ? " (from the running corosync)"
-				  : " (from this file or its defaults)");
-	printf("# interval %u ms, tko %u, tko_up %u, upgrade_wait %u, master_wait %u\n",
-	       p->timings.interval_ms, p->timings.tko, p->timings.tko_up, p->timings.upgrade_wait,
-	       p->timings.master_wait);
+	topic_print(TOPIC_TOTEM, p,
+		    d->cs_config.known ? " (from the running corosync)"
+				       : " (from this file or its defaults)");
+	topic_print(TOPIC_TIMINGS, p, "");
 	printf("# withdraw_timeout %llu ms, heartbeat_timeout %llu ms, "
 	       "eviction_timeout %u ms\n",
 	       (unsigned long long)qd_withdraw_timeout_ms(&p->timings),
 	       (unsigned long long)qd_heartbeat_timeout_ms(&p->timings), p->eviction_timeout_ms);
-	printf("# votes %u, heuristics %u, min_score %u, master_wins %d, reboot %d, allow_kill "
-	       "%d\n",
-	       p->votes, p->heuristic_count, p->min_score, p->master_wins, p->reboot,
-	       p->allow_kill);
+	for (enum setting_topic topic = TOPIC_VOTING; topic < TOPIC_COUNT; topic++)
+		topic_print(topic, p, "");
+	if (!d->findings.errors)
+		heuristics_print(&d->config, p);
 	printf("# self-fence on heartbeat timeout: %s; fencing of failed nodes: %s\n",
 	       p->self_fence_on_timeout ? "enabled" : "disabled",
 	       p->fencing ? "enabled" : "disabled");

@@ -21,6 +21,7 @@ struct quorum_disk {
 	/* The daemon was started without the disk, and never opens it. Only the label, the sizes in
 	 * `device` and `path` are then set. The path is the configured device or label. */
 	bool absent;
+	bool diskless_start; /* such a start is on record; see startup_record_diskless_start() */
 	int hold_fd; /* exclusive open that keeps tools such as mkfs off the disk; -1 if none */
 };
 

@@ -17,10 +17,15 @@
 #include "context.h"
 #include "daemon.h"
 #include "io/disk/kind.h"
+#include "io/system/file.h"
+#include "io/system/thread.h"
 #include "exit_status.h"
 #include "startup_log.h"
 
 #define COROSYNC_DEADLINE_MS 5000u
+#define DISKLESS_FILE	     DISK_IDENTITY_DIR "/diskless"
+#define REMOVAL_STACK_BYTES  ((size_t)256 * 1024)
+#define REMOVAL_WAIT_S	     1
 
 /* ---- Configuration ---- */
 
@@ -115,10 +120,10 @@ static struct disk_identity_name disk_name(const struct daemon *d)
 					    .uuid = d->config.uuid };
 }
 
-/* Return true if this start may go ahead without the disk, because fencing can decide instead. */
+/* Return true if this start may go ahead without the disk, because fencing or a majority can decide. */
 static bool disk_is_optional(const struct daemon *d)
 {
-	return d->params.outage_mode && d->params.node_count == 2 && !d->restarted.coordinated &&
+	return d->params.outage_mode && !d->restarted.coordinated &&
 	       (!d->options.dry_run || d->options.check);
 }
 
@@ -329,6 +334,47 @@ int startup_without_disk(struct daemon *d, int failure)
 	(void)snprintf(disk->path, sizeof(disk->path), "%s",
 		       name.label[0] ? name.label : name.device);
 	return disk_check(d);
+}
+
+void startup_record_diskless_start(struct daemon *d)
+{
+	int rc;
+
+	if (!d->disk.absent) {
+		d->disk.diskless_start = access(DISKLESS_FILE, F_OK) == 0 || errno != ENOENT;
+		return;
+	}
+	if (d->params.node_count == 2)
+		return; /* a pair needs no consent */
+	rc = file_create_durably(DISKLESS_FILE);
+	d->disk.diskless_start = rc == 0;
+	if (rc != 0)
+		startup_log(
+			d,
+			"cannot write %s: %s; until this is repaired and qdiskd is restarted, no node that "
+			"starts without the quorum disk can vote",
+			DISKLESS_FILE, strerror(-rc));
+}
+
+static void *diskless_file_remove(void *unused)
+{
+	(void)unlink(DISKLESS_FILE); /* if the file remains, the next daemon only doubts more */
+	return unused;
+}
+
+/* The local disk may hang, so the main thread does not touch it. */
+bool startup_forget_diskless_start(const struct daemon *d)
+{
+	struct timespec until;
+	pthread_t thread;
+
+	if (!d->disk.diskless_start || !qd_shutdown_recorded(&d->engine.state))
+		return true;
+	if (thread_start(REMOVAL_STACK_BYTES, diskless_file_remove, NULL, &thread) != 0)
+		return true;
+	(void)clock_gettime(CLOCK_MONOTONIC, &until); /* cannot fail for this clock */
+	until.tv_sec += REMOVAL_WAIT_S;
+	return pthread_clockjoin_np(thread, NULL, CLOCK_MONOTONIC, &until) == 0;
 }
 
 int startup_check_disk(struct daemon *d)

@@ -7,6 +7,8 @@
 #ifndef QD_DAEMON_STARTUP_H
 #define QD_DAEMON_STARTUP_H
 
+#include <stdbool.h>
+
 struct daemon;
 
 /** Read the configuration file and corosync's runtime configuration, and derive d->params. */
@@ -17,12 +19,27 @@ int startup_open_disk(struct daemon *d);
 
 /**
  * Continue without the quorum disk after startup_open_disk() has failed, by filling in d->disk from
- * what this node remembers. Only a node of a pair with outage_mode may do so, only if the disk is
+ * what this node remembers. Only a node with outage_mode may do so, only if the disk is
  * unreachable, and not in a coordinated restart.
  *
  * @param failure  the result of startup_open_disk(), which is returned if the disk is required
  */
 int startup_without_disk(struct daemon *d, int failure);
+
+/**
+ * Set d->disk.diskless_start, after recording this start in a local file if it lacks the disk. Such a
+ * daemon leaves no trace in its slot; see qd_guard_set_diskless_start(). A failure is only logged. The
+ * caller must hold the instance lock.
+ */
+void startup_record_diskless_start(struct daemon *d);
+
+/**
+ * Remove that file if this daemon has written its shutdown record. This waits for at most a second.
+ *
+ * @return false if the removal is still under way. The caller must then keep the instance lock, which ends
+ *         with the process, or the removal could hit the file of the next daemon.
+ */
+bool startup_forget_diskless_start(const struct daemon *d);
 
 /** Record the quorum disk's identity in a local file for later starts. A failure is only logged. */
 void startup_record_disk_identity(struct daemon *d);

@@ -15,6 +15,7 @@
 #include "clock.h"
 #include "context.h"
 #include "daemon.h"
+#include "fence_proof.h"
 #include "reload.h"
 #include "restart_pending.h"
 #include "status_thread.h"
@@ -155,6 +156,17 @@ static qd_mask flagged_nodes(const struct qd_state *state, uint32_t flag)
 	return nodes;
 }
 
+/* Return the nodes that are known to use outage mode. The slot of a node without the disk may be outdated. */
+static qd_mask outage_announced(const struct qd_state *state)
+{
+	const qd_mask self = qd_bit(state->params.node_id);
+	const enum qd_readiness own = state->liveness.msg.readiness;
+	const qd_mask ready = state->cs.ready | (own == QD_READINESS_READY ? self : 0);
+	const qd_mask unready = state->cs.unready | (own != QD_READINESS_UNSTATED ? self : 0);
+
+	return (flagged_nodes(state, QD_EXT_OUTAGE_MODE) & ~unready) | ready;
+}
+
 static void vote_fill(struct daemon *d, const struct qd_state *state)
 {
 	struct status_snapshot *s = &d->snapshot;
@@ -180,7 +192,11 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 		.possible = qd_outage_mode_possible(state),
 		.since_ms = MAX(state->liveness.last_write_ms, d->start_ms),
 		.blockers = qd_outage_blockers(state),
-		.announced = flagged_nodes(state, QD_EXT_OUTAGE_MODE),
+		.announced = outage_announced(state),
+		.spared = qd_doubted_and_spared(state),
+		.asking = state->cs.asking | (state->liveness.msg.readiness == QD_READINESS_ASKS
+						      ? qd_bit(state->params.node_id)
+						      : 0),
 		.rivals = state->outage.race.rivals,
 		.stopped = state->guard.outage.stopped,
 	};
@@ -193,18 +209,17 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 /* Describe the running fencing operation, using a name that an administrator will recognize. */
 static void fencing_by(struct status_fencing *f, const struct daemon *d, uint32_t id)
 {
-	const struct fence_job *now = fence_running_job(&d->fence, id);
+	const struct qd_fence_op *op = &d->engine.state.peer[id - 1].op;
+	const struct fence_job *job = &d->fence.job[id - 1];
 
-	if (now) {
-		f->has_device = now->agent[0] != '\0';
-		if (f->has_device)
-			(void)snprintf(f->by, sizeof(f->by), "%.31s", now->agent);
-		else if (now->stage == FENCE_STAGE_JOIN || now->stage == FENCE_STAGE_PACEMAKER ||
-			 now->stage == FENCE_STAGE_ACCEPT)
-			(void)snprintf(f->by, sizeof(f->by), "Pacemaker");
-		f->method = now->method;
-		f->device = now->device;
-		f->since_ms = now->started_ms;
+	f->since_ms = op->attempt.began_ms;
+	f->has_device = op->task_counts && job->agent[0] != '\0';
+	if (f->has_device) {
+		(void)snprintf(f->by, sizeof(f->by), "%.31s", job->agent);
+		f->method = job->method;
+		f->device = job->device;
+	} else if (op->stage != QD_STAGE_METHODS) {
+		(void)snprintf(f->by, sizeof(f->by), "Pacemaker");
 	}
 }
 
@@ -216,9 +231,9 @@ static void fenced_fill(struct status_fenced *fenced, const struct qd_peer *m)
 
 	if ((m->fenced && m->fenced_incarnation == incarnation) ||
 	    m->fabric_fenced_incarnation == incarnation)
-		*fenced = (struct status_fenced){ incarnation, m->fence_attempts };
+		*fenced = (struct status_fenced){ incarnation, m->op.attempts };
 	else if (m->survived_fencing || fenced->incarnation != incarnation ||
-		 fenced->tries != m->fence_attempts)
+		 fenced->tries != m->op.attempts)
 		*fenced = (struct status_fenced){ 0 };
 }
 
@@ -229,10 +244,10 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 	const uint32_t id = row->id;
 	const struct qd_peer *m = &state->peer[id - 1];
 
-	if (!m->fence_attempts || m->witness.withheld)
+	if (!m->op.attempts || m->witness.withheld)
 		return false;
 	if (qd_needs_first_hand_news(state, id))
-		return m->fence_op != QD_FENCE_OP_UNDEFINED && !m->fabric_fenced_incarnation;
+		return m->op.stage != QD_STAGE_UNDEFINED && !m->fabric_fenced_incarnation;
 	if (!m->block_valid)
 		return false;
 
@@ -241,7 +256,7 @@ static bool fencing_retry_waits(const struct daemon *d, const struct qd_state *s
 		return false;
 
 	/* Without a fence method, there is nothing to retry. */
-	if (m->fence_op == QD_FENCE_OP_UNDEFINED)
+	if (m->op.stage == QD_STAGE_UNDEFINED)
 		return false;
 
 	/* The master fences evicted and lost peers, and a bidder those that may be quorate. */
@@ -265,8 +280,8 @@ static void fencing_fill(struct status_node *row, const struct daemon *d,
 		return;
 	row->fencing = (struct status_fencing){
 		.state = qd_peer_being_fenced(m) ? STATUS_FENCING_RUNS : STATUS_FENCING_WAITS,
-		.tries = m->fence_attempts,
-		.next_ms = m->fence_next_ms,
+		.tries = m->op.attempts,
+		.next_ms = m->op.next_ms,
 	};
 	if (qd_peer_being_fenced(m))
 		fencing_by(&row->fencing, d, row->id);
@@ -344,6 +359,18 @@ static void trust_fill(struct status_node *row, const struct fence_trust *trust,
 			       devices[0] ? devices : "name unknown");
 }
 
+static struct status_proof proof_of(const struct daemon *d, uint32_t id)
+{
+	const struct cs_proof *proof = fence_proof_of(d, id);
+
+	if (proof)
+		return (struct status_proof){ proof->kind == CS_PROOF_DRILL ? STATUS_BY_DRILL
+									    : STATUS_BY_FENCING,
+					      proof->wall_s };
+	return (struct status_proof){ .state = d->fence_trust.digest[id - 1] ? STATUS_UNPROVEN
+									     : STATUS_NO_DEVICES };
+}
+
 static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t now_ms)
 {
 	struct status_snapshot *s = &d->snapshot;
@@ -354,6 +381,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 		struct status_node *row = &s->node[i];
 
 		row->timeout = status_timeout_of(state, row->id, now_ms);
+		row->proof = proof_of(d, row->id);
 		if (row->id == state->params.node_id) {
 			self_fill(row, state, now_ms);
 			row->guests = d->pacemaker.survey.guests;
@@ -376,6 +404,10 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 	s->state = state->role;
 	s->master = master;
 	s->visible = state->up | qd_bit(state->params.node_id);
+	s->uses_proofs = state->params.death_proofs && state->params.fencing;
+	s->proves_off = 0;
+	for_each_node (id, state->params.nodes)
+		s->proves_off |= qd_devices_give_proof(state, id) ? qd_bit(id) : 0;
 	s->quorate_set = master == state->params.node_id ? state->elect.quorate_set
 			 : master			 ? state->peer[master - 1].block.quorate_set
 							 : 0;
@@ -430,6 +462,8 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->traffic_stalled = qd_traffic_stalled(state, now_ms);
 	restart_fill(d);
 	s->storage = d->unfencing.status;
+	s->storage_lost = state->storage.lost;
+	s->storage_fails = state->storage.fails;
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
 	s->pacemaker = pacemaker_watch_current(&d->pacemaker, d->cs_state.members);
 	s->has_guests = d->pacemaker.on_proxmox && s->pacemaker.state == SURVEY_ABSENT;

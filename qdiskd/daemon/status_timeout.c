@@ -25,8 +25,11 @@ static bool awaits_verdict(const struct qd_state *s, uint32_t id)
 	       !qd_has(s->split_disk_peers, id);
 }
 
-static enum status_timeout path_timeout(const struct qd_state *s)
+static enum status_timeout path_timeout(const struct qd_state *s, uint32_t id)
 {
+	/* A master that runs qdisk 1.0.0 ignores the report. */
+	if (qd_storage_timeout_applies(s, id) && !qd_has(s->cs.announced.old, s->master))
+		return STATUS_TIMEOUT_STORAGE;
 	return s->params.path_timeout_ms == UINT64_MAX ? STATUS_TIMEOUT_NONE : STATUS_TIMEOUT_PATH;
 }
 
@@ -38,7 +41,7 @@ static enum status_timeout peer_timeout(const struct qd_state *s, uint32_t id, u
 	    !awaits_verdict(s, id))
 		return STATUS_TIMEOUT_NONE;
 	if (qd_has(s->cs.members & s->cs.disk_failed, id))
-		return path_timeout(s);
+		return path_timeout(s, id);
 	if (!timed_out)
 		return STATUS_TIMEOUT_NONE;
 	if (qd_has(s->cs.members, id) && !qd_traffic_stalled(s, now_ms))
@@ -65,6 +68,6 @@ enum status_timeout status_timeout_of(const struct qd_state *s, uint32_t id, uin
 	if (s->params.self_fence_on_timeout && lacks_acks(s, now_ms))
 		return STATUS_TIMEOUT_SELF_FENCE;
 	if (with_disk && s->liveness.last_write_ms && evictions_matter(s))
-		return path_timeout(s);
+		return path_timeout(s, id);
 	return STATUS_TIMEOUT_NONE;
 }

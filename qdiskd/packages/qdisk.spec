@@ -98,14 +98,14 @@ restorecon %{_sbindir}/qdiskd 2>/dev/null || :
 %systemd_post qdiskd.service
 
 %preun
-[ $1 -ne 0 ] || %{_libexecdir}/qdisk/qdisk-package-hook stop || exit 1
+[ "$1" -ne 0 ] || %{_libexecdir}/qdisk/qdisk-package-hook stop || exit 1
 %systemd_preun qdiskd.service
 
 # An upgrade restarts the daemon if that cannot cost quorum.
 %postun
 %systemd_postun qdiskd.service
-[ $1 -eq 0 ] || %{_libexecdir}/qdisk/qdisk-package-hook restart || :
-[ $1 -ne 0 ] || semanage fcontext -d %{_sbindir}/qdiskd 2>/dev/null || :
+[ "$1" -eq 0 ] || %{_libexecdir}/qdisk/qdisk-package-hook restart || :
+[ "$1" -ne 0 ] || semanage fcontext -d %{_sbindir}/qdiskd 2>/dev/null || :
 
 # systemd's own file triggers reload the units that this package extends.
 %preun pcs

@@ -12,8 +12,9 @@ router_start() {
 }
 
 # packages_install NODE: install our programs, a key and the names of all nodes, but no corosync.conf.
+# The programs are those in $RIG_BUILD. $RIG_HEURISTICS may name the heuristics of another release.
 packages_install() {
-	local n heuristics=$RIG_DIR/../../../heuristics
+	local n heuristics=${RIG_HEURISTICS:-$RIG_DIR/../../../heuristics}
 	node_exec "$1" cp -P "$RIG_BUILD"/{*qdisk,qdiskd,qdisk-*,cman_tool,ccs_*,fence_node,libcman.so*} /usr/sbin
 	node_exec "$1" install -D -t /usr/share/qdisk/heuristics "$heuristics"/qdisk-*
 	node_exec "$1" install -D "$heuristics/ocf-health" /usr/lib/ocf/resource.d/qdisk/health

@@ -43,9 +43,10 @@ static int fake_clock(clockid_t clock, struct timespec *t)
 }
 
 /* These stubs make sure that no real agent and none of Pacemaker's tools is run. */
-enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn note, void *arg)
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn note,
+			       fence_needless_fn is_needless, void *arg)
 {
-	(void)node, (void)leave_off, (void)note, (void)arg;
+	(void)node, (void)leave_off, (void)note, (void)is_needless, (void)arg;
 	return FENCE_UNDEFINED;
 }
 

@@ -31,7 +31,6 @@ static void payload_normalize(struct qd_disk_status *d, const struct qd_disk_sta
 static void ext_normalize(struct qd_disk_status_ext *x)
 {
 	memset(&x->head, 0, sizeof(x->head));
-	qd_put_be32(&x->padding, 0);
 	qd_put_be32(&x->flags, qd_get_be32(x->flags) & QD_EXT_FLAGS_KNOWN);
 	fuzz_text_tail(x->node_name, sizeof(x->node_name));
 	x->restart_label[sizeof(x->restart_label) - 1] = 0;
@@ -97,18 +96,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	unsigned how = fuzz_u8(&f);
 	uint32_t node_id = fuzz_u8(&f) % (QD_NODE_MAX + 2);
 	uint8_t *bytes = fuzz_rest(&f, &size);
-	struct qd_block block, untouched;
+	uint8_t untouched[sizeof(struct qd_block)];
+	struct qd_block block;
 	enum qd_corrupt corruption;
 
 	fuzz_seal_status(bytes, size, how, node_id);
-	memset(&untouched, 0x77, sizeof(untouched));
-	memcpy(&block, &untouched, sizeof(block));
+	memset(untouched, 0x77, sizeof(untouched));
+	memcpy(&block, untouched, sizeof(block));
 	corruption = qd_block_decode(bytes, size, node_id, &block);
 	MUST(qd_corrupt_text(corruption)[0]);
 	if (corruption == QD_CORRUPT_NONE)
 		check_accepted(bytes, size, node_id, &block);
 	else
-		MUST(memcmp(&block, &untouched, sizeof(block)) == 0);
+		MUST(memcmp((const uint8_t *)&block, untouched, sizeof(block)) == 0);
 	free(bytes);
 	return 0;
 }

@@ -33,7 +33,7 @@ static struct {
 		struct qd_ring_id ring;
 		bool cast;
 	} asked;
-	uint64_t fence_incarnation[SLOTS + 1];
+	bool task_runs[SLOTS + 1];
 } w;
 static struct qd_engine engine;
 static struct qd_params params;
@@ -154,11 +154,12 @@ static void op_kill_peer_corosync(void *ctx, uint32_t id)
 	MUST(!w.ended && is_node(id) && id != LOCAL_ID);
 }
 
-static void op_fence(void *ctx, uint32_t id, uint64_t incarnation)
+static void op_fence(void *ctx, uint32_t id, struct qd_fence_order order)
 {
 	(void)ctx;
 	MUST(!w.ended && is_node(id) && id != LOCAL_ID);
-	w.fence_incarnation[id] = incarnation;
+	MUST(w.task_runs[id] == (order.task == QD_TASK_NONE));
+	w.task_runs[id] = true;
 }
 
 static void op_score(void *ctx, uint32_t *ret_score, uint32_t *ret_max)
@@ -421,9 +422,21 @@ static void corosync_changes(struct fuzz *f)
 	qd_engine_corosync_changed(&engine);
 }
 
+static void task_ends(uint8_t how)
+{
+	const struct qd_fence_event event = { .kind = QD_FENCE_TASK_ENDED,
+					      .node = 1 + how % NODES,
+					      .result = (enum qd_fence_result)(1 + how / 16 % 3) };
+
+	if (!w.task_runs[event.node])
+		return;
+	w.task_runs[event.node] = false;
+	qd_engine_fence_event(&engine, event);
+}
+
 static void event_happens(struct fuzz *f)
 {
-	uint8_t event = fuzz_u8(f), how;
+	uint8_t event = fuzz_u8(f);
 
 	switch (event % 16) {
 	case 0:
@@ -460,11 +473,7 @@ static void event_happens(struct fuzz *f)
 		corosync_changes(f);
 		break;
 	case 12:
-		how = fuzz_u8(f);
-		if (w.fence_incarnation[1 + how % NODES])
-			qd_engine_fenced(&engine, 1 + how % NODES,
-					 w.fence_incarnation[1 + how % NODES],
-					 (enum qd_fence_result)(1 + how / 16 % 3), how & 8);
+		task_ends(fuzz_u8(f));
 		break;
 	case 13:
 		w.score = fuzz_u8(f) & 1;

@@ -12,14 +12,14 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-static int host_open(const char *path);
+static int host_open(const char *path, ...);
 
 /* These files are included so that every file that they open is served from the input. */
-#define open(path, ...)	  host_open(path)
+#define open(...)	  host_open(__VA_ARGS__)
 #define fopen(path, mode) fdopen(host_open(path), "r")
 #include "io/system/file.c"
 #include "../../mkqdisk/mk_in_use.c"
-#include "tools/tool/check_host.c"
+#include "tools/tool/check_disk.c"
 #include "io/system/watchdog.c"
 #undef open
 #undef fopen
@@ -33,7 +33,7 @@ static struct {
 static unsigned opened;
 
 /* Open the input's next file, in rotation, regardless of `path`. */
-static int host_open(const char *path)
+static int host_open(const char *path, ...)
 {
 	unsigned i = opened++ % FILES;
 	int fd = memfd_create("host", MFD_CLOEXEC);

@@ -112,8 +112,13 @@ static void check_action(const struct qd_action *a, const struct qd_action *b)
 		check_vote(a, b);
 		break;
 	case QD_ACT_KILL_PEER_COROSYNC:
+	case QD_ACT_ASK_POWER:
 	case QD_ACT_FENCE:
 		MUST(a->node == b->node && a->node != LOCAL_ID && qd_has(params.nodes, a->node));
+		break;
+	case QD_ACT_END_WAIT:
+		MUST(qd_ring_id_equal(a->end_wait.ring, b->end_wait.ring));
+		MUST(!qd_has(a->end_wait.live, LOCAL_ID));
 		break;
 	case QD_ACT_SELF_FENCE:
 		MUST(a->reason == b->reason);
@@ -190,12 +195,15 @@ static void ring(struct fuzz *f)
 
 static void fenced(struct fuzz *f)
 {
-	in.event = QD_INPUT_FENCE_RESULT;
-	in.fenced_node = 1 + fuzz_u8(f) % QD_NODE_MAX;
-	in.fenced_incarnation = plain.state.peer[in.fenced_node - 1].evicted_incarnation;
-	in.first_hand = in.score;
-	in.fenced = (enum qd_fence_result)(1 + fuzz_u8(f) % 3);
-	if (qd_peer_being_fenced(&plain.state.peer[in.fenced_node - 1]))
+	const uint8_t how = fuzz_u8(f);
+
+	in.event = QD_INPUT_FENCE_EVENT;
+	in.fence = (struct qd_fence_event){ .kind = (enum qd_fence_event_kind)(how / 4 % 4),
+					    .node = 1 + fuzz_u8(f) % QD_NODE_MAX,
+					    .result = (enum qd_fence_result)(1 + how % 4),
+					    .began_ms = in.score ? in.now_ms : 0 };
+	in.fence.incarnation = plain.state.peer[in.fence.node - 1].evicted_incarnation;
+	if (qd_peer_being_fenced(&plain.state.peer[in.fence.node - 1]))
 		both_step();
 }
 
@@ -238,6 +246,7 @@ static void begin(struct fuzz *f)
 		.node_id = LOCAL_ID,
 		.nodes = nodes | qd_bit(LOCAL_ID),
 		.outage_mode = !qd_has(nodes, LOCAL_ID), /* that bit has no other use */
+		.death_proofs = true,
 		.fence_delay_ms = 1000,
 		.votes = 1,
 		.timings = { .interval_ms = INTERVAL_MS,

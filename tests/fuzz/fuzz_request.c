@@ -16,13 +16,10 @@
 #include "daemon/status_snapshot.h"
 
 /* Replace the actions that a request can start with stubs that only check and count them. */
-#define qd_engine_fence	 stub_fence
-#define qd_engine_fenced stub_fenced
-static void stub_fence(struct qd_engine *engine, uint32_t node_id);
-static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-			enum qd_fence_result result, bool first_hand);
-#define qd_engine_confirmed(engine, node_id, incarnation) \
-	stub_fenced(engine, node_id, incarnation, QD_FENCE_SUCCESS, true)
+#define qd_engine_fence_request(engine, node_id, requested_ms) \
+	qd_fence_request(&(engine)->state, node_id, requested_ms, daemon_now_ms())
+#define qd_engine_fence_event stub_event
+static void stub_event(struct qd_engine *engine, struct qd_fence_event event);
 #define qd_engine_maintenance stub_maintenance
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds);
 #define qd_engine_accept_outdated stub_accept_outdated
@@ -30,9 +27,11 @@ static void stub_accept_outdated(struct qd_engine *engine);
 #define reload_reply stub_reload
 static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size);
 #include "daemon/control.c"
+#include "daemon/request_fence.c"
+#include "daemon/request_maintenance.c"
 
 static struct daemon d;
-static bool by_root, pacemaker_waits_for_others;
+static bool by_root;
 static unsigned count;
 
 static size_t stub_reload(struct daemon *daemon, bool begin, char *text, size_t size)
@@ -50,18 +49,11 @@ static void begun(uint32_t node_id)
 	count++;
 }
 
-static void stub_fence(struct qd_engine *engine, uint32_t node_id)
+static void stub_event(struct qd_engine *engine, struct qd_fence_event event)
 {
 	(void)engine;
-	begun(node_id);
-}
-
-static void stub_fenced(struct qd_engine *engine, uint32_t node_id, uint64_t incarnation,
-			enum qd_fence_result result, bool first_hand)
-{
-	(void)engine, (void)result, (void)first_hand;
-	MUST(incarnation == d.engine.state.peer[node_id - 1].block.incarnation);
-	begun(node_id);
+	MUST(event.kind == QD_FENCE_REPORTED || event.kind == QD_FENCE_CONFIRMED);
+	begun(event.node);
 }
 
 static void stub_maintenance(struct qd_engine *engine, uint32_t seconds)
@@ -77,21 +69,9 @@ static void stub_accept_outdated(struct qd_engine *engine)
 	MUST(by_root);
 }
 
-bool fence_awaited(struct fence *f, uint32_t node_id, uint64_t now_ms)
-{
-	(void)f, (void)now_ms;
-	begun(node_id);
-	return pacemaker_waits_for_others;
-}
-
 void log_line(int priority, const char *format, ...)
 {
 	(void)priority, (void)format;
-}
-
-void event_emit(struct daemon *daemon, int level, const char *name, uint32_t node, const char *text)
-{
-	(void)daemon, (void)level, (void)name, (void)node, (void)text;
 }
 
 void events_fence_requested(struct daemon *daemon, uint32_t node)
@@ -102,6 +82,13 @@ void events_fence_requested(struct daemon *daemon, uint32_t node)
 void window_reason_set(struct daemon *daemon, const char *reason)
 {
 	(void)daemon, (void)reason;
+}
+
+size_t drill_reply(struct daemon *daemon, uint32_t id, const char *step, char *text, size_t size)
+{
+	(void)daemon, (void)id;
+	MUST(by_root && step);
+	return request_reply(text, size, "later", "");
 }
 
 void status_refresh(struct daemon *daemon)
@@ -132,35 +119,6 @@ uint64_t daemon_now_ms(void)
 	return 100000;
 }
 
-int fence_start(struct fence *f, uint32_t node_id, const struct fence_seen *seen)
-{
-	(void)f, (void)node_id, (void)seen;
-	return 0;
-}
-
-bool fence_busy(const struct fence *f, uint32_t node_id)
-{
-	(void)f, (void)node_id;
-	return false;
-}
-
-void fence_drop(struct fence *f, uint32_t node_id)
-{
-	(void)f;
-	begun(node_id);
-}
-
-void fence_heard(struct fence *f, uint32_t node_id, enum fence_news_kind news)
-{
-	(void)f, (void)news;
-	begun(node_id);
-}
-
-void fence_dispatch(struct fence *f, uint64_t now_ms)
-{
-	(void)f, (void)now_ms;
-}
-
 /*
  * Set up a cluster of three nodes as node 1 sees it. The input selects the master, and each node's
  * heartbeat and fencing state.
@@ -176,8 +134,6 @@ static void daemon_fill(struct fuzz *f)
 	s->params.timings = (struct qd_timings){ 200, 8, 2, 2, 3 };
 	s->params.fencing = fuzz_u8(f) & 1;
 	d.cs_config.node_count = 3;
-	d.fencing = (struct fencing){ .returns.covered = { 1, 1, 1 } };
-	s->cs.membership_count = fuzz_u8(f) & 3;
 	s->master = fuzz_u8(f) % 4;
 	s->cs.quorate = s->cs.connected = fuzz_u8(f) & 1;
 	s->cs.members = s->cs.connected ? qd_bit(1) : 0;
@@ -192,8 +148,8 @@ static void daemon_fill(struct fuzz *f)
 		m->heartbeat_seen = how & 2;
 		m->fenced = how & 4;
 		m->last_heartbeat_ms = how & 8 ? 99900 : 1;
-		m->fence_op = (enum qd_fence_op)((how >> 4 & 3) % 3);
-		m->fence_requested = how & 64;
+		m->op.stage = (enum qd_fence_stage)((how >> 4 & 7) % (QD_STAGE_REQUEST + 1));
+		m->life.absent_until_ms = how & 128 ? UINT64_MAX : 0;
 		m->block.incarnation = m->fenced_incarnation = 5;
 	}
 }
@@ -201,21 +157,12 @@ static void daemon_fill(struct fuzz *f)
 /* Return true if the request begins with a command of fence_qdisk, qdisk-tool or fence_node. */
 static bool is_known_request(const char *request)
 {
-	static const char *const commands[] = { "fence",
-						"fence-wait",
-						"fence-power",
-						"fence-list",
-						"fence-missing",
-						"fence-done",
-						"fence-ack",
-						"reload",
-						"reload-wait",
-						"maintenance",
-						"fence-tested",
-						"fence-done-fabric",
-						"maintenance-wait",
-						"fence-incarnation",
-						"fence-heartbeat" };
+	static const char *const commands[] = {
+		"fence-begin",	    "fence-wait",	 "fence-power",	   "fence-list",
+		"fence-missing",    "fence-result",	 "fence-ack",	   "drill",
+		"reload",	    "reload-wait",	 "maintenance",	   "fence-tested",
+		"maintenance-wait", "fence-incarnation", "fence-heartbeat"
+	};
 	size_t size = strcspn(request, " ");
 
 	for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
@@ -233,7 +180,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	uint8_t how = fuzz_u8(&f);
 
 	by_root = how & 1;
-	pacemaker_waits_for_others = how & 2;
 	count = 0;
 	daemon_fill(&f);
 	request = fuzz_text(&f);

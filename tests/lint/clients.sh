@@ -27,10 +27,10 @@ c_statements() {
 
 # Print each statement that opens a connection without checking the socket that it uses.
 unchecked_connections() {
-	c_statements | sed -E 's/CS_CONNECT\("([a-z]+)",[A-Za-z_]+,(corosync_)?\1_(model_)?initialize//
+	c_statements | sed -E 's/CS_CONNECT\("([a-z]+)",[A-Za-z_]+,(corosync_)?\1_(model_)?initialize(_map)?//
 		s/ipc_owner_check\(IPC_PACEMAKER,IPC_FENCER,[A-Za-z]+\)!=0\|\|fencer->cmds->connect//
 		s/"[^"]*"|cpg_iteration_initialize//g' |
-		grep -E '_initialize\>|qb_ipcc_connect|cmds->(connect|signon)|_connect_retry|\<pcmk_[a-z_]+\(|crm_ipc_'
+		grep -E '_initialize(_map)?\>|qb_ipcc_connect|cmds->(connect|signon)|_connect_retry|\<pcmk_[a-z_]+\(|crm_ipc_'
 }
 
 # Print each line in C that names a tool, except as the first argument of qdisk-run-client in tools.c,
@@ -85,7 +85,7 @@ check direct_connection_is_found is_found qdiskd/io/corosync/cfg.c 'rc = cmap_in
 check check_of_another_socket_is_found is_found qdiskd/io/corosync/cfg.c \
 	'rc = CS_CONNECT("quorum", NULL, votequorum_initialize(&h, NULL));'
 check function_pointer_is_found is_found cman-shim/libcman/conn.c 'open = cpg_initialize;'
-check connection_to_the_fencer_is_found is_found qdiskd/io/pacemaker/listener.c 'f->cmds->connect(f, "x", NULL);'
+check connection_to_the_fencer_is_found is_found qdiskd/io/pacemaker/fencer_client.c 'f->cmds->connect(f, "x", NULL);'
 check tool_in_c_is_found is_found qdiskd/io/pacemaker/tools.c '{ .agent = "crm_mon", .args = { "-1" } }'
 # shellcheck disable=SC2016	# a line of a script
 check tool_in_a_script_is_found is_found heuristics/qdisk-owner 'x="$(timeout 3 crm_node --list)"'

@@ -141,7 +141,7 @@ same cman_tool_options_in_its_help_are_those_of_the_man_page help "$dir/help" ma
 
 # ---- cluster.conf attributes in the reader's table and in qdisk(5) ----
 
-attributes_code() { sed -n "s/^\t[A-Z]*[({] *\"$1\", \"\([a-z_]*\)\".*/\1/p" qdiskd/io/config/attributes.c; }
+attributes_code() { sed -n "s/^\t[A-Z]*[({] *\"$1\", \"\([a-z_]*\)\".*/\1/p" qdiskd/core/params/setting_table.c; }
 # attributes_man SECTION: print the items of the outermost lists in that section of qdisk(5).
 attributes_man() {
 	awk -v section="$1" '
@@ -197,7 +197,7 @@ check messages_in_qdisk_troubleshooting_7_are_found test -s "$dir/messages"
 sed -n '/^const struct problem_type problem_types/,/^};/p' qdiskd/daemon/status/problem.c | tr -d '\n' |
 	grep -oE '\{ "[^}]*' >"$dir/rows"
 cut -d '"' -f 2 "$dir/rows" >"$dir/problems"
-sed -n '/^\.Ss Problems/,/^\.El/p' man/qdisk-tool.8 >"$dir/entries"
+sed -n '/^\.Sh PROBLEMS/,/^\.El/p' man/qdisk-status.5 >"$dir/entries"
 sed -n 's/^\.It Li //p' "$dir/entries" | tr -s ', ' '\n' >"$dir/man"
 same problems_in_the_man_page_are_those_of_the_table man "$dir/man" table "$dir/problems"
 sed -n 's/^problem //p' tests/integration/device/interfaces.txt >"$dir/recorded"
@@ -206,7 +206,7 @@ same problems_are_recorded_as_stable_interfaces interfaces.txt "$dir/recorded" t
 # Each line is the name of a logged problem and its delay in seconds.
 awk -F '"' '/\.logged = true/ { print $2, (sub(/.*log_after_s = /, "") ? $0 + 0 : 0) }' "$dir/rows" >"$dir/code"
 awk '$1 == ".It" { count = split(substr($0, 8), names, " , ") }
-	/^qdiskd logs / { for (i = 1; i <= count; i++) print names[i], (/ seconds?\.$/ ? $(NF - 1) : 0) }' \
+	/^Logged/ { for (i = 1; i <= count; i++) print names[i], (/ s\.$/ ? $(NF - 1) : 0) }' \
 	"$dir/entries" >"$dir/man"
 same logged_problems_in_the_man_page_are_those_of_the_table man "$dir/man" table "$dir/code"
 
@@ -262,7 +262,7 @@ table_conf() {
 }
 # tenths MS: seconds with one decimal, rounded.
 tenths() { echo "$((($1 + 50) / 1000)).$((($1 + 50) / 100 % 10))"; }
-# table_row NODES TOKEN: compute a row of the timing table in qdisk-protocol(7). Its columns are:
+# table_row NODES TOKEN: compute a row of the timing table in qdisk(5). Its columns are:
 # nodes token interval from - to master timeout sync_timeout
 table_row() {
 	local i k d
@@ -275,12 +275,12 @@ table_row() {
 		"$(sed -n 's/^\t\ttimeout: //p' "$dir/judged") $(sed -n 's/^\t\tsync_timeout: //p' "$dir/judged")"
 }
 table() {
-	sed -n '/nodes  *token/,/^\.Ed/p' man/qdisk-protocol.7 | grep -E '^ +[0-9]' | tr -s ' ' | sed 's/^ //' >"$dir/table"
+	sed -n '/nodes  *token/,/^\.Ed/p' man/qdisk.5 | grep -E '^ +[0-9]' | tr -s ' ' | sed 's/^ //' >"$dir/table"
 	while read -r nodes token rest; do
 		table_row "$nodes" "$token" >"$dir/row" && grep -qxF "$nodes $token $rest" "$dir/row" ||
-			echo "qdisk-protocol.7: $nodes $token $rest; qdiskd -t: $(cat "$dir/row")"
-	done <"$dir/table" | none timings_in_qdisk_protocol_7_are_those_of_qdiskd
-	check timings_in_qdisk_protocol_7_are_found test -s "$dir/table"
+			echo "qdisk.5: $nodes $token $rest; qdiskd -t: $(cat "$dir/row")"
+	done <"$dir/table" | none timings_in_qdisk_5_are_those_of_qdiskd
+	check timings_in_qdisk_5_are_found test -s "$dir/table"
 }
 
 if [ "$(id -u)" = 0 ] && unshare --net true 2>/dev/null; then
@@ -319,6 +319,24 @@ for page in man/*; do
 done | none man_pages_are_referred_to
 check readme_names_the_guide grep -qF man/qdisk-overview.7 README
 
+# ---- The size of the documentation ----
+
+# at_most LIMIT WHAT: print a problem unless standard input has between 1 and LIMIT words.
+at_most() {
+	local words
+	words=$(wc -w)
+	((words > 0 && words <= $1)) || echo "$2 has $words words, and may have $1"
+}
+if command -v mandoc >/dev/null; then
+	# mandoc overstrikes characters for emphasis, which does not change the number of words.
+	mandoc -T ascii man/* | at_most 36000 "the rendered manual" | none manual_is_within_its_word_limit
+else
+	skip manual_is_within_its_word_limit "mandoc is not installed"
+fi
+at_most 2000 "the tests' README" <tests/README | none tests_readme_is_within_its_word_limit
+
+# ---- Commands in the manual ----
+
 # Every subsection of a page that shows commands must be named by a test that also names the page.
 # Such a test runs all commands of the sections that it names; see tests/integration/cluster/page.inc. The
 # tests on virtual machines have their own copies of the commands, with their addresses and
@@ -353,7 +371,7 @@ else
 	skip html_has_no_dead_link "mandoc is not installed"
 fi
 
-# ---- The tests behind qdisk-proof(7) ----
+# ---- The tests behind doc/proof.txt ----
 
 { # unit tests, simulator scenarios, scenarios on real nodes, mutants
 	grep -ohE '^(TEST|CASE)\([a-z0-9_]+' tests/unit/*/*.c | cut -d '(' -f 2
@@ -364,52 +382,63 @@ fi
 sed -n 's/^\s\+//p' tests/sim/properties.txt | sort -u >"$dir/cited"
 check property_list_cites_tests test "$(wc -l <"$dir/cited")" -gt 60
 grep -vxFf "$dir/tests" "$dir/cited" | none property_list_cites_tests_that_exist
-sed -n '/^\.Sh PROPERTIES/,/^\.Sh /s/^\.It //p' man/qdisk-proof.7 >"$dir/man"
+sed -n '/^Properties$/,/^Assumptions$/p' qdiskd/doc/proof.txt | grep -xE '[a-z][a-z-]*' >"$dir/defined"
 sed -n 's/^Property: //p' tests/sim/properties.txt >"$dir/listed"
-same properties_in_qdisk_proof_7_have_tests man "$dir/man" properties.txt "$dir/listed"
-sed -n '/^\.Sh EXCEPTIONS/,/^\.Sh /s/^\.It //p' man/qdisk-proof.7 >"$dir/man"
+same properties_of_the_proof_have_tests proof.txt "$dir/defined" properties.txt "$dir/listed"
+grep -xE '[a-z][a-z-]*' tests/sim/exceptions.txt >"$dir/defined"
 sed -n 's/^\sX(\(.*\)).*/\1/p' tests/sim/exceptions.h | tr _ - >"$dir/listed"
-same exceptions_of_the_simulator_are_in_qdisk_proof_7 man "$dir/man" exceptions.h "$dir/listed"
+same exceptions_of_the_simulator_are_defined exceptions.txt "$dir/defined" exceptions.h "$dir/listed"
 
-# ---- The index in qdiskd/README ----
+# ---- The design documents, and their index in qdiskd/README ----
 
-sed -nE '/^5\. /,$ { s/^    //; T; s/  +/|/gp }' qdiskd/README >"$dir/index"
+# headings FILE: print the lines of a text file that are underlined.
+headings() { awk '/^(---+|===+)$/ { print previous } { previous = $0 }' "$1"; }
+
+# The line below a heading of protocol.txt names the files that have the conditions.
+awk 'below && NF { print } { below = /^---+$/ }' qdiskd/doc/protocol.txt | tr -s ', ' '\n' >"$dir/sources"
+check protocol_names_source_files test -s "$dir/sources"
+while read -r f; do
+	[ -e "$f" ] || [ -e "qdiskd/$f" ] || [ -e "qdiskd/core/protocol/$f" ] || echo "protocol.txt: $f does not exist"
+done <"$dir/sources" | none files_named_in_the_protocol_exist
+
+sed -nE '/^6\. /,$ { s/^    //; T; s/  +/|/gp }' qdiskd/README >"$dir/index"
 check index_has_rows test -s "$dir/index"
 while IFS='|' read -r concept file section; do
 	[ -e "$file" ] || [ -e "qdiskd/$file" ] || echo "$concept: $file does not exist"
-	grep -qxF ".Ss $section" man/qdisk-protocol.7 || echo "$concept: there is no section '$section'"
+	headings qdiskd/doc/protocol.txt | grep -qxF "$section" || echo "$concept: there is no section '$section'"
 done <"$dir/index" | none index_names_files_and_sections_that_exist
 
 # ---- The events that "qdisk-tool why" evaluates ----
 
-sed -nE '/^.Sh EVENTS/,/^.Sh /s/^.It Li //p' man/qdiskd.8 | tr -s ', ' '\n' >"$dir/events"
+sed -nE '/^.Sh EVENTS/,/^.Sh /s/^.It Li //p' man/qdisk-status.5 | tr -s ', ' '\n' >"$dir/events"
 grep -F "X(EVENT_" qdiskd/tools/incident/event_kind.h | cut -d \" -f 2 >"$dir/evaluated"
 grep -vxFf "$dir/events" "$dir/evaluated" | diff - <(echo last-heartbeat) |
 	none evaluated_events_are_documented
 
-# ---- The trusted code in qdisk-proof(7) ----
+# ---- The trusted code in doc/proof.txt ----
 
-# paths_man SUBSECTION: print the paths that the subsection lists, relative to the top directory.
-paths_man() {
-	sed -n "/^\.Ss $1\$/,/^\.Ss /s/^\.It Pa //p" man/qdisk-proof.7 | tr -s ' ,' '\n' |
+# paths_listed SECTION: print the paths that the section lists, relative to the top directory. Their
+# lines are indented by two spaces, and the section ends with the next underline.
+paths_listed() {
+	sed -n "/^$1\$/ { n; :next; n; /^[-=]/q; s/^  \([^ ]\)/\1/p; b next }" qdiskd/doc/proof.txt | tr -s ' ,' '\n' |
 		sed 's|^|qdiskd/|; s|^qdiskd/\.\./||'
 }
-paths_man 'Code that reports a node as fenced' >"$dir/listed"
-paths_man 'Trusted code' | cat - "$dir/listed" | while read -r f; do
-	[ -e "$f" ] || echo "qdisk-proof(7) lists $f, which does not exist"
+paths_listed 'Code that reports a node as fenced' >"$dir/listed"
+paths_listed 'Trusted code' | cat - "$dir/listed" | while read -r f; do
+	[ -e "$f" ] || echo "doc/proof.txt lists $f, which does not exist"
 done | none trusted_code_exists
 
 # A file may report a node as fenced if it names a successful result, passes a result on, or sets
 # a member "fenced" to anything but false. The page trusts the guard as a whole.
 reports='FENCE_POWERED_OFF|FENCE_CUT_OFF|QD_FENCE_SUCCESS|QD_FENCE_FABRIC|QD_FENCE_STATUS_DONE'
-reports+='|qd_engine_fenced|fence_result_of|fence_client_fenced|fence_pacemaker_confirm|peer_record_off'
+reports+='|qd_engine_fence_event|fence_result_of|fence_client_report|fence_pacemaker_confirm|peer_record_off'
 reports+='|fence_op_end|eviction_record_notice'
 reports+='|(->|\.)(fabric_)?fenced(_incarnation)? = (?!(.* = )?(false|0);)'
 grep -rlP --include='*.c' --exclude-dir=guard "$reports" qdiskd cman-shim mkqdisk >"$dir/reporting"
 # These files only record or display a result, and no decision depends on them.
 printf 'qdiskd/%s\n' core/protocol/{own_slot,logmsg}.c tools/incident/timeline.c daemon/status/json.c >"$dir/exempt"
 cat "$dir/listed" "$dir/exempt" | grep -vxFf - "$dir/reporting" |
-	sed 's/$/ may report a node as fenced, but qdisk-proof(7) does not list it/' |
+	sed 's/$/ may report a node as fenced, but proof.txt does not list it/' |
 	none code_that_reports_fencing_is_listed
 grep -vxFf "$dir/reporting" "$dir/exempt" | sed 's/$/ is exempt, but was not found by the search/' |
 	none exemptions_from_that_list_are_needed
@@ -445,6 +474,14 @@ while read -r page section; do
 	[ ! -e "man/$page" ] || tr -d '"' <"man/$page" | grep -qixF -e ".Sh $section" -e ".Ss $section" ||
 		echo "man/$page has no section \"$section\""
 done <"$dir/citations" | none cited_sections_exist
+
+# A section of a design document is cited as doc/NAME.txt, "Section".
+find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' -exec cat {} + | sed 's/^[ \t]*\* //' | tr '\n' ' ' |
+	grep -oE 'doc/[a-z]+\.txt, +"[A-Z][^"]*"' | sed -E 's/, +"(.*)"/ \1/' | sort -u >"$dir/citations"
+check comments_cite_the_design test -s "$dir/citations"
+while read -r file section; do
+	headings "qdiskd/$file" | grep -qxF "$section" || echo "qdiskd/$file has no section \"$section\""
+done <"$dir/citations" | none cited_design_sections_exist
 
 n=0
 for command in "apt-get install -y make" "make demo" "make check" "make deb"; do

@@ -257,7 +257,7 @@ else
 	check pure_folders_are_built test -e "$objects/qdiskd/core/protocol/vote.o"
 	objects_of pure | calls | nothing pure_directories_call_only_pure_functions
 	# The listener is a program, and Pacemaker's library passes none of its data to its callbacks.
-	objects_of pure stateless | grep -v /pacemaker/listener.o | variables |
+	objects_of pure stateless | grep -v /pacemaker/fencer_client.o | variables |
 		nothing pure_and_stateless_folders_keep_no_variable
 fi
 

@@ -11,12 +11,14 @@
 
 /* What can happen to a node. A configuration gives each node some of these features. */
 mtype = { arbitrary, contends, vetoes, slow_writes, slow_reads, bad_slots, sync_phase, messages, stalls, ages, no_clock, leases, is_fenced,
-	  daemon_restarts, corosync_restarts, shared_member, quorum_drops, fresh_disk, late_writes, hangs, keeps_marks, may_keep_marks };
+	  daemon_restarts, corosync_restarts, shared_member, quorum_drops, fresh_disk, late_writes, hangs, keeps_marks, may_keep_marks,
+	  pauses };
 mtype = { no_progress, announce, mark_covers_old_views, check, unreadable_conflicts, unreadable_renews,
 	  unreadable_lease, check_again,
 	  alone_holds, alone_needs_own_mark, stamp_revokes, veto_revokes,
 	  release_after_sync, release_after_delivery,
 	  grant_ends, kill_on_expiry, expiry_wait, lease_wait, mark_is_kept, expiry_is_final,
+	  respite, pause_prolongs_wait, whole_view_is_spared, grant_covers_stale_cast, stale_cast_is_counted,
 	  stamp_shortens, inherit_mark, kill_on_stale_cast, fencing_ends, quorum_mismatch,
 	  restart_wait, restarted_self, restarted_member, conclusive_block, writes_in_order,
 	  fenced_slot_readable, restart_in_time, quorum_written_in_time, old_views_end };
@@ -34,12 +36,14 @@ hidden int features[3], memberships[3], broken, ageing;
 #define NO_MARK		15 /* neutral in an intersection, and not part of any view */
 #define covers(mark, set) (((mark) & ~(set)) == 0)
 #define min(a, b)	((a) < (b) -> (a) : (b))
+#define max(a, b)	((a) > (b) -> (a) : (b))
 
 /* Durations in ticks. */
 #define GRANT_TICKS	1 /* from the submission of a block to the end of the grant */
 #define MARK_TICKS	2 /* from then to the deadline for killing corosync */
 #define WAIT_TICKS	3 /* vote_expiry_wait */
 #define LEASE_TICKS	2 /* what a block with the survivor lease adds to each of them */
+#define RESPITE_TICKS	1 /* what is left of a mark, and of the wait for it, after a pause */
 
 #define LEAVE		0 /* wishes of the policy, and verdicts of the guard */
 #define CAST		1
@@ -85,7 +89,7 @@ byte unseen[3] = ALL;		/* the nodes that have not read the newest block in a slo
 byte same_bytes[3];		/* the nodes that have found its present bytes unreadable */
 byte i, wish, choice, todo;	/* the current event: its node, its inputs, and the nodes affected */
 bit veto, a_has_voted;
-hidden byte j, k, verdict, blockers, barred, may_cast, kept;
+hidden byte j, k, verdict, blockers, barred, allowed, may_cast, kept, was_in_time;
 hidden Block blank;
 #define g		guards[i]
 #define cs		corosyncs[i]
@@ -103,7 +107,9 @@ hidden Block blank;
 #define outside(k)	(!(ring_ids & node(k)))
 #define unmet(k)	(outside(k) && !(g.met & node(k)))
 #define has_restarted	(cs.up && !(g.inherited && g.same_corosync))
-#define needs_disk	(count(ring_ids) < cs.quorum || count(ring_ids) < g.recorded_quorum)
+#define too_few(set)	(count(set) < cs.quorum || count(set) < g.recorded_quorum)
+#define needs_disk	too_few(ring_ids)
+#define stale_pending	(cs.stale && !g.answered && g.counted != NO_MARK && needs_disk)
 
 /* A peer may be voting unless it was fenced, its slot shows no mark, or any mark has expired. */
 #define marked(k)	(!g.peer[k].fenced && !g.peer[k].expired && (g.peer[k].readable -> \
@@ -184,7 +190,7 @@ inline observe_read() {
 	when(!g.grant_left && !BROKEN(check_again), revoke());
 	g.checked = 0;
 	when(!(io.unreadable & me), limit_grant_to(io.slot[i].mark));
-	when(!(io.unreadable & me) && g.completed, g.grant_left = g.write_grant; g.mark_left = g.write_mark;
+	when(!(io.unreadable & me) && g.completed, g.grant_left = g.write_grant; g.mark_left = max(g.mark_left, g.write_mark);
 	     g.checked = g.grant_left && (covers(g.write.mark, ring_ids) || BROKEN(announce)));
 	try_grant();
 	CODE(read_ends())
@@ -209,15 +215,18 @@ inline observe_corosync() {
 inline decide() {
 	when(veto && cs.up && !BROKEN(veto_revokes), revoke());
 	barred = veto || !g.inherited || has(i, fresh_disk) || any_peer(mismatch) || restart_blocks;
-	may_cast = wish == CAST && !barred && g.given && (g.grant_left || BROKEN(grant_ends));
+	allowed = !barred && g.given && (g.grant_left || BROKEN(grant_ends));
+	may_cast = wish == CAST && allowed;
+	when(cs.up && stale_pending && allowed && !BROKEN(stale_cast_is_counted), g.counted = g.counted & ring_ids);
 	if
 	:: !cs.up -> verdict = LEAVE
 	:: g.counted != NO_MARK && !g.mark_left && !BROKEN(kill_on_expiry) &&
-	   ((cs.shown && count(ids(cs.shown)) < cs.quorum) || cs.stalled || (cs.casts | cs.stale) & OWN) ->
+	   ((cs.shown && count(ids(cs.shown)) < cs.quorum) ||
+	    ((cs.stalled || (cs.casts | cs.stale) & OWN) && (too_few(g.counted) || BROKEN(whole_view_is_spared)))) ->
 		verdict = KILL
 	:: cs.stalled -> verdict = (g.inherited && g.counted != NO_MARK && any_peer(mismatch) -> KILL : LEAVE)
 	:: may_cast -> verdict = CAST; g.counted = g.counted & ring_ids; g.cast_left = g.grant_left
-	:: cs.stale && !g.answered && g.counted != NO_MARK && needs_disk && !BROKEN(kill_on_stale_cast) &&
+	:: stale_pending && (!allowed || BROKEN(grant_covers_stale_cast)) && !BROKEN(kill_on_stale_cast) &&
 	   (!cs.syncing || wish != LEAVE || g.waited) -> verdict = KILL
 	:: wish == LEAVE && !(g.cast && g.answered && barred) -> verdict = LEAVE
 	:: g.interrupted && cs.syncing && !g.waited && !g.answered && !g.cast && g.counted != NO_MARK ->
@@ -330,6 +339,21 @@ inline tick() {
 	g.waited = 1; todo = todo | me; CODE(tick())
 }
 
+/* The daemon resumes after a pause of `choice` ticks. A mark whose deadline has passed meanwhile gets
+ * a respite. The peers have paused too, and so each node waits as long for their marks. */
+#define prolong(ticks)	ticks = max(ticks, RESPITE_TICKS)
+inline pause() {
+	was_in_time = g.mark_left;
+	for (j : 1 .. choice) { tick() }
+	when(was_in_time && !BROKEN(respite), prolong(g.mark_left));
+	each(k) {
+		when(k != i && has(k, ages) && marked(k) && !BROKEN(pause_prolongs_wait),
+		     when(g.peer[k].block.mark != NO_MARK, prolong(g.peer[k].wait));
+		     when(!g.peer[k].readable, prolong(g.peer[k].unreadable_wait)))
+	}
+	CODE(resumes(now.choice))
+}
+
 inline read_ends() { observe_read(); io_ends(); wish = has(i, contends) * CAST }
 
 #define disjoint(a, b)	(corosyncs[a].shown && corosyncs[b].shown && !(corosyncs[a].shown & corosyncs[b].shown))
@@ -361,7 +385,7 @@ inline forget() {
 	when(!cs.syncing, g.interrupted = g.interrupted && !g.answered; g.waited = 0);
 	when(!has(i == 0, is_fenced), g.checked = 0);
 	each(k) {
-		when(!can_restart && !has(k, is_fenced) && !io.reading && unseen[k] & me,
+		when(!can_restart && !has(k, is_fenced) && !has(0, pauses) && !io.reading && unseen[k] & me,
 		     g.peer[k].block.mark = NO_MARK; g.peer[k].block.lease = 0; g.peer[k].block.ring = 0;
 		     g.peer[k].block.restarted = 0; g.peer[k].wait = 0; g.peer[k].expired = 0; g.peer[k].readable = 1)
 	}
@@ -453,6 +477,9 @@ end:	do
 		:: d_step { i == 0 && ageing && !too_late(0) && !too_late(1) && !too_late(2) ->
 			each(i) { when(features[i] && !has(i, no_clock), tick()) }
 			i = 0 }
+		:: i == 0 && has(0, pauses) -> if :: choice = 1 :: choice = WAIT_TICKS fi;
+			d_step { each(i) { when(features[i], pause()) }
+				 i = 0 }
 		:: else
 		fi;
 		d_step {

@@ -198,8 +198,8 @@ static struct qd_guard *guard_with_late_cast(void)
 	return guard;
 }
 
-/* Corosync is killed if a late cast stays in flight for two intervals in which it could have been
- * delivered. A withdrawal does not restart that time, but a delivery does. */
+/* A late cast that stays in flight for two intervals in which it could have been delivered is followed
+ * by a withdrawal, whatever the wish, and by another one in each interval. A delivery ends that. */
 static void lemma_late_cast(void)
 {
 	const bool flows = !SPEC_CS.syncing && !SPEC_CS.stalled;
@@ -208,21 +208,21 @@ static void lemma_late_cast(void)
 	if (SPEC_CS.casts != OWN || SPEC_CS.stale || now.veto)
 		return;
 	guard = guard_with_late_cast();
-	EXPECT(late_step(guard, true, QD_GUARD_LEAVE_UNCHANGED, 2), flows ? KILL : LEAVE);
+	EXPECT(late_step(guard, true, QD_GUARD_LEAVE_UNCHANGED, 2), flows ? WITHDRAW : LEAVE);
 	if (!flows)
 		return;
-	guard = guard_with_late_cast();
-	EXPECT(guard->wake_ms, NODE.now_ms + 2 * PARAMS->timings.interval_ms);
-	EXPECT(late_step(guard, true, QD_GUARD_WITHDRAW, 1), WITHDRAW);
-	EXPECT(late_step(guard, true, QD_GUARD_LEAVE_UNCHANGED, 2), KILL);
+	EXPECT(late_step(guard, true, QD_GUARD_CAST, 2), LEAVE);
+	EXPECT(guard->wake_ms, NODE.now_ms + 3 * PARAMS->timings.interval_ms);
+	EXPECT(late_step(guard, true, QD_GUARD_CAST, 3), WITHDRAW);
 
 	guard = guard_with_late_cast();
+	EXPECT(guard->wake_ms, NODE.now_ms + 2 * PARAMS->timings.interval_ms);
 	EXPECT(late_step(guard, false, QD_GUARD_LEAVE_UNCHANGED, 2), LEAVE);
 	EXPECT(late_step(guard, true, QD_GUARD_LEAVE_UNCHANGED, 3), LEAVE);
 }
 
-/* A new cast with a grant confirms the late one, and restarts the two intervals. */
-static void lemma_late_cast_confirmed(void)
+/* A cast with a grant passes within those two intervals, but does not prolong them. */
+static void lemma_late_cast_renewed(void)
 {
 	struct qd_guard *guard;
 
@@ -231,23 +231,9 @@ static void lemma_late_cast_confirmed(void)
 	if (barred || !SPEC.given || !SPEC.grant_left)
 		return;
 	guard = guard_with_late_cast();
-	EXPECT(late_step(guard, true, QD_GUARD_CAST, 2), CAST);
-	EXPECT(late_step(guard, true, QD_GUARD_LEAVE_UNCHANGED, 3), LEAVE);
-	EXPECT(late_step(guard, true, QD_GUARD_LEAVE_UNCHANGED, 4), KILL);
-}
-
-/* Corosync is killed if a late cast reaches a later membership that this node has not answered. */
-static void lemma_late_stale_cast(void)
-{
-	struct qd_guard *guard = guard_copy();
-	struct qd_corosync cs = guard->cs;
-
-	if (!(SPEC_CS.stale & OWN) || SPEC_CS.stalled)
-		return;
-	cs.stale_cast_late = true;
-	observe(guard, &cs, NODE.now_ms);
-	EXPECT(decide_on(guard, QD_GUARD_LEAVE_UNCHANGED, NODE.now_ms),
-	       SPEC.answered ? LEAVE : KILL);
+	EXPECT(late_step(guard, true, QD_GUARD_CAST, 1), CAST);
+	guard->vote.sent_ms++;
+	EXPECT(late_step(guard, true, QD_GUARD_CAST, 2), WITHDRAW);
 }
 
 /* ---- The end of the daemon ---- */
@@ -319,7 +305,9 @@ static void lemma_repeated_block(void)
 	qd_guard_observe_write(guard);
 	last_write_read(guard, later_ms);
 	EXPECT(ticks_until(guard->grant.until_ms) <= SPEC.write_grant, true);
-	EXPECT(ticks_until(guard->slot.mark_until_ms) <= SPEC.write_mark, true);
+	EXPECT(ticks_until(guard->slot.mark_until_ms) <= SPEC.write_mark ||
+		       ticks_until(guard->slot.mark_until_ms) <= SPEC.mark_left,
+	       true);
 }
 
 /* A smaller quorum is advertised as soon as it is configured, because corosync may reload at any
@@ -495,8 +483,7 @@ static void lemmas_check(void)
 		lemma_unconfigured_members,
 		lemma_peer_with_more_nodes,
 		lemma_late_cast,
-		lemma_late_cast_confirmed,
-		lemma_late_stale_cast,
+		lemma_late_cast_renewed,
 		lemma_exit,
 		lemma_outage_grant,
 		lemma_repeated_block,

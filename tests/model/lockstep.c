@@ -59,7 +59,8 @@ static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_dae
 	lockstep_corosync_exits(void), lockstep_new_ring(int index), lockstep_poll(void),
 	lockstep_stamp(bool wanted), lockstep_write_ends(void), lockstep_late_write_lands(void),
 	lockstep_read_begins(void), lockstep_read_ends(void), lockstep_fenced(void),
-	lockstep_tick(void), lockstep_observe(void), lockstep_decide(void);
+	lockstep_tick(void), lockstep_resumes(unsigned ticks), lockstep_observe(void),
+	lockstep_decide(void);
 
 #include "features.inc"
 #include "verifier.h"
@@ -419,6 +420,12 @@ static void lockstep_tick(void)
 	TRACE("is one tick older");
 	NODE.now_ms += TICK_MS;
 	NODE.ticked = true;
+}
+
+static void lockstep_resumes(unsigned ticks)
+{
+	TRACE("has been paused for those %u ticks", ticks);
+	qd_guard_observe_pause(GUARD, PARAMS, NODE.now_ms - ticks * TICK_MS, NODE.now_ms);
 }
 
 /* Report the model's corosync to the code, as qdiskd/io/corosync/ would. */

@@ -8,6 +8,10 @@
 #define majority_grant	(is_majority(cs.members, n.size) || \
 			 (BROKEN(half_is_no_majority) && !is_minority(cs.members, n.size)))
 
+/* The exception to rule 5: a minority waits for the flag to go, and not for the mark to expire. */
+#define majority_unrivaled (majority_grant && g.counted != NO_MARK && \
+			    (is_majority(g.counted, n.size) || BROKEN(deadline_of_old_view)))
+
 /* The peer's own list of nodes defines the majority in which it may be voting. */
 #define peer_size	(BROKEN(peer_list_counts) -> n.size : g.peer.size)
 #define majority_blocks	(!g.fenced && !BROKEN(minority_waits) && \

@@ -4,10 +4,10 @@
 # top directory.
 
 out=$(readlink -m "${BUILD:-build}")/spin
-guard_sources=(count grant outage peers vote)
+guard_sources=(consent count grant outage peers vote)
 
 # compile ARGUMENT...: run the C compiler. Spin's output is not free of warnings.
-compile() { ${CC:-gcc} -std=gnu11 -w -D_GNU_SOURCE -DSAFETY -DNOREDUCE -DNOFAIR -DNOBOUNDCHECK -DNOCOMP "$@"; }
+compile() { ${CC:-gcc} -std=gnu2x -w -D_GNU_SOURCE -DSAFETY -DNOREDUCE -DNOFAIR -DNOBOUNDCHECK -DNOCOMP "$@"; }
 
 # is_current FILE SOURCE...: succeed if FILE is newer than all of its sources.
 is_current() { [ -e "$1" ] && [ -z "$(find "${@:2}" -newer "$1")" ]; }
@@ -35,13 +35,14 @@ features_define() {
 	done
 }
 
+# includes_generate MODEL: write the files that the model's lock-step run includes to $out/MODEL.
+includes_generate() { mkdir -p "$out/$1" && translate "$1" && features_define >"$out/$1/features.inc"; }
+
 # verifier_build MODEL SOURCE: build $out/MODEL/pan, unless it is up to date.
 verifier_build() {
 	local dir=$out/$1
-	mkdir -p "$dir" || return
 	is_current "$dir/lockstep.o" tests/model/*.{pml,c,h,inc} include || {
-		translate "$1" && features_define >"$dir/features.inc" &&
-			compile -O1 -Iinclude -I"$dir" -c -o "$dir/lockstep.o" "tests/model/$2"
+		includes_generate "$1" && compile -O1 -Iinclude -I"$dir" -c -o "$dir/lockstep.o" "tests/model/$2"
 	} || return
 	is_current "$dir/pan" "$dir/lockstep.o" "$out/code/guard.o" || verifier_link "$1" "$out/code" "$dir/pan"
 }

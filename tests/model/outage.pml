@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The specification of outage mode (qdiskd/core/guard/outage.c), and of the world around it. pair.pml and
- * majority.pml have the rules for the two sizes of cluster. Spin proves no-split-brain: the vote never
- * counts in two views that have no node in common.
+/* The specification of outage mode (qdiskd/core/guard/outage.c), and of the world around it. pair.pml has
+ * the rules for two nodes, and majority.pml and consent.pml have those for more. Spin proves
+ * no-split-brain: the vote never counts in two views that have no node in common.
  *
  * A split brain takes two voters, and the slot of a third node can only hold them back. Therefore
  * only A and B act, and C and D are merely members of views. The policy is arbitrary: a node may
@@ -9,7 +9,7 @@
  * not read or write, so every daemon may start without the disk.
  *
  * The rest of the guard is reduced to what guard.pml proves. In particular, a mark outlasts every vote
- * that was cast before its block reached the disk, unless the node is unrivaled (pair.pml). A view
+ * that was cast before its block reached the disk, unless the node is unrivaled. A view
  * stays quorate after the membership has changed, until the node casts or withdraws.
  *
  * BROKEN(x) and CODE(f) are as in guard.pml; see outage_lockstep.c. REACH(x, test) marks a state that
@@ -17,7 +17,7 @@
 
 /* What can happen to a node. A configuration gives each node some of these features. */
 mtype = { two, three, four, votes, uses_disk, drops_flag, toggles, slow_writes, slow_reads, bad_slots, ages,
-	  fences, reboots, daemon_restarts, leaves, slow_leaves, writes_record, watchdog };
+	  fences, reboots, daemon_restarts, leaves, slow_leaves, writes_record, watchdog, asks, starts_diskless };
 mtype = { /* Both sizes. */
 	  flag_read_back, flag_ends_readiness, list_ends_readiness, blockers_revoke, mark_covers_vote,
 	  inherit_unmarked_vote, both_rules_block,
@@ -31,13 +31,21 @@ mtype = { /* Both sizes. */
 	  /* A majority. */
 	  ready_first, half_is_no_majority, minority_waits, no_minority_mark, member_marks_count,
 	  unreadable_hides_flag, unreadable_hides_mark, same_lists, peer_list_counts, fencing_ends,
+	  deadline_of_old_view,
+	  /* Consent. */
+	  doubt_blocks, new_daemon_doubts, consent_doubts, consent_after_sync, consent_needs_list,
+	  consent_needs_mode, consent_needs_trace, consent_after_stamp, record_ends_consent,
+	  consent_names_list, list_ends_consent, consent_outlasts_mode, doubt_keeps_list,
+	  doubt_skips_read, two_heartbeats, block_shows_doubt, diskless_start_counts, only_record_counts,
+	  trust_needs_ring, trust_needs_absence, inherit_consented_vote, consent_outlasts_read,
+	  consent_ends_alone,
 	  /* Assumptions. */
 	  power_fencing, own_fencing, memory_ends_at_boot, leave_precedes_reset, configured_alike,
-	  fenced_slot_readable,
+	  fenced_slot_readable, fencing_follows_consent,
 	  /* States that must be reachable. */
 	  vote_without_any_read, vote_after_leave, vote_after_record, vote_from_memory,
 	  vote_after_release, vote_in_majority, vote_in_half, vote_after_fencing,
-	  vote_outlasts_mark };
+	  vote_outlasts_mark, vote_by_consent, vote_after_doubt };
 hidden int features[2], memberships[2], broken;
 #define has(k, feature)	(features[k] >> feature & 1)
 #define BROKEN(rule)	(broken == rule)
@@ -51,8 +59,12 @@ hidden int features[2], memberships[2], broken;
 #define NO_MARK		31 /* neutral in an intersection, and not part of any view */
 #define covers(mark, set) (((mark) & ~(set)) == 0)
 
-/* `current`: the writer's daemon is still running. `releases`: the block names the peer's current one. */
-typedef Block { byte mark = NO_MARK, size; bit flag, current, releases, unregistered, leaving, lists_peer };
+/* `current`: the writer's daemon is still running. `releases`: the block names the peer's current one.
+ * `doubts`: the writer doubted its peer's slot. `in_ring`: its corosync still has the block's ring ID. */
+typedef Block {
+	byte mark = NO_MARK, size;
+	bit flag, current, releases, unregistered, leaving, lists_peer, doubts, in_ring
+};
 
 /* A block on the disk or in a read. The peer has not read it (`changed`), or not even its daemon. */
 typedef Slot { Block block; bit changed, new_daemon, expired };
@@ -66,7 +78,12 @@ typedef Guard {
 	bit left, registered;	/* from corosync: the peer's daemon has left; this one has registered */
 	byte announced_size;
 	bit allowed, announced, ready, released, stopped, left_peer;
-	bit recalls_release, recalls_stop /* from the previous daemon, and the ring ID is the same */
+	bit recalls_release, recalls_stop; /* from the previous daemon, and the ring ID is the same */
+	byte doubt;		/* the size of the list under which it doubts the peer's slot, or 0 */
+	byte evidence;		/* the progress of the reads that end that doubt */
+	bit consented;		/* the doubt comes from its own consent */
+	bit by_consent;		/* it is ready, and has not read its flag back */
+	bit traceable, retired	/* its successor will know that it has run; it has submitted a record */
 };
 typedef Corosync {
 	byte members;
@@ -79,6 +96,8 @@ typedef Node {
 	byte size;		/* of its list of nodes */
 	bit writing, reading, unreadable;
 	Slot read;
+	bit diskless;		/* a local file says that a daemon has started without the disk */
+	byte consent;		/* the size of the list to which all have consented since its last stamp */
 	bit result		/* its fencing has succeeded, for the peer's daemon that it read last */
 };
 
@@ -88,7 +107,8 @@ Node nodes[2];
 Slot disk[2];
 byte i, choice;			/* the current event: its node, and its input */
 bit wants_cast, b_has_voted;
-hidden byte goal_is_unreachable, casts, blocked, by_outage, shows_ready, spared, has_watchdog;
+hidden byte goal_is_unreachable, casts, blocked, by_outage, shows_ready, spared, has_watchdog, consents, own_is_current;
+hidden byte peer_may_ask;
 hidden Block blank;
 #define g		guards[i]
 #define cs		corosyncs[i]
@@ -101,7 +121,8 @@ hidden Block blank;
 #define when(test, action) if :: (test) -> action :: else fi
 #define copy(to, from)	to.mark = from.mark; to.size = from.size; to.flag = from.flag; \
 			to.current = from.current; to.releases = from.releases; to.leaving = from.leaving; \
-			to.unregistered = from.unregistered; to.lists_peer = from.lists_peer
+			to.unregistered = from.unregistered; to.lists_peer = from.lists_peer; \
+			to.doubts = from.doubts; to.in_ring = from.in_ring
 
 /* ==== The guard ==== */
 
@@ -111,10 +132,13 @@ hidden Block blank;
 
 #include "pair.pml"
 #include "majority.pml"
+#include "consent.pml"
 
 #define outage_grant	(is_pair -> is_ready && pair_grant : (is_ready || BROKEN(ready_first)) && majority_grant)
-#define is_blocked	(outside && (pair_blocks || \
+#define is_blocked	(outside && (pair_blocks || doubt_is_in_the_way || \
 			 (majority_blocks && !(may_vote_in_pair && BROKEN(both_rules_block)))))
+#define unrivaled	(is_ready && (is_pair -> pair_unrivaled : majority_unrivaled) && \
+			 (!has(i, watchdog) || BROKEN(deadline_with_watchdog)))
 #define no_deadline	(unrivaled && !is_blocked && !g.left_peer)
 
 inline revoke() { g.checked = 0; g.given = 0; g.alone = 0 }
@@ -130,7 +154,7 @@ inline try_grant() {
 }
 
 inline readiness_ends() {
-	g.ready = 0; g.stopped = g.stopped && BROKEN(flag_ends_news);
+	g.ready = 0; g.by_consent = 0; g.stopped = g.stopped && BROKEN(flag_ends_news);
 	g.recalls_stop = g.recalls_stop && BROKEN(flag_ends_memory)
 }
 
@@ -149,13 +173,14 @@ inline stamp() {
 	when((!g.announced && !BROKEN(flag_ends_readiness)) ||
 	     (g.announced_size != n.size && !BROKEN(list_ends_readiness)), readiness_ends());
 	g.announced_size = n.size;
-	stamp_release(choice & LISTS_PEER);
+	stamp_release(choice & LISTS_PEER); stamp_doubt();
 	limit_grant_to(g.write.mark);
 	n.writing = 1; CODE(stamp())
 }
 
 inline observe_read() {
-	when(!g.inherited && g.counted != NO_MARK &&
+	own_is_current = own_slot_is_current;
+	when(!g.inherited && g.counted != NO_MARK && !may_have_voted_by_consent &&
 	     (!(own.block.flag || g.announced) || BROKEN(inherit_unmarked_vote)), g.counted = own.block.mark);
 	g.inherited = 1; g.has_read = 1; g.readable = !n.unreadable; g.expired = n.read.expired;
 	when(n.read.changed, copy(g.peer, n.read.block); g.round_trip = 0;
@@ -163,10 +188,14 @@ inline observe_read() {
 	when(n.read.new_daemon && !BROKEN(result_names_daemon), n.result = 0);
 	limit_grant_to(own.block.mark);
 	g.checked = g.completed && !own.expired && covers(own.block.mark, cs.members);
+	read_doubt();
 	if
-	:: !own.block.flag && !BROKEN(flag_ends_readiness) && !BROKEN(flag_read_back) -> readiness_ends()
-	:: (g.completed || BROKEN(flag_read_back)) && g.announced && g.announced_size == n.size ->
-		g.ready = g.ready || is_pair || unopposed
+	:: !own.block.flag && !BROKEN(flag_ends_readiness) && !BROKEN(flag_read_back) ->
+		when(!g.by_consent || BROKEN(consent_outlasts_read), readiness_ends())
+	:: (own.block.flag || BROKEN(flag_ends_readiness) || BROKEN(flag_read_back)) &&
+	   (g.completed || BROKEN(flag_read_back)) && g.announced && g.announced_size == n.size &&
+	   (own.block.size == n.size || BROKEN(flag_read_back)) ->
+		g.ready = g.ready || is_pair || unopposed; g.by_consent = 0
 	:: else
 	fi;
 	read_release(); apply_shutdown_record(); try_grant();
@@ -174,7 +203,7 @@ inline observe_read() {
 }
 
 inline observe_result() {
-	n.result = 0; peer_has_stopped();
+	n.result = 0; peer_has_stopped(); doubt_ends();
 	when(!g.fenced, g.fenced = 1; try_grant());
 	CODE(fenced())
 }
@@ -182,15 +211,15 @@ inline observe_result() {
 /* The guard observes corosync and decides after every event. A node without the feature "votes" never
  * casts, which saves states. It is taken to be voting whenever a cast would pass. */
 inline decide() {
-	apply_shutdown_record(); apply_memory();
+	apply_shutdown_record(); apply_memory(); apply_consent();
 	blocked = is_blocked; by_outage = outage_grant; shows_ready = is_ready;
-	spared = no_deadline; has_watchdog = has(i, watchdog);
 	when(blocked && !BROKEN(blockers_revoke), revoke());
 	casts = !blocked && (by_outage || g.given) && (!g.left_peer || BROKEN(record_ends_casts));
 	when(!has(i, votes), cs.vote = casts * cs.members);
 	casts = casts && wants_cast;
 	when(casts, g.counted = cs.members; cs.vote = cs.members;
-	     when(by_outage, g.inherited = 1; cs.unmarked = has(i, ages)));
+	     g.inherited = g.inherited || by_outage; cs.unmarked = by_outage && has(i, ages));
+	spared = no_deadline; has_watchdog = has(i, watchdog);
 	CODE(decide())
 }
 
@@ -198,6 +227,7 @@ inline decide() {
 
 inline new_ring(set) {
 	cs.members = set; g.checked = 0; g.given = g.alone; g.round_trip = 0;
+	own.block.in_ring = 0; g.write.in_ring = 0;
 	when(!BROKEN(memory_needs_same_ring), memory_ends());
 	when(!outside && BROKEN(join_releases_nothing), g.released = 1);
 	CODE(new_ring())
@@ -209,6 +239,8 @@ inline vote_ends() { cs.vote = 0; cs.unmarked = 0 }
 inline write_ends(lands, succeeds) {
 	when(lands, own.new_daemon = own.new_daemon || !own.block.current; own.changed = 1; own.expired = 0;
 	     copy(own.block, g.write); cs.unmarked = 0);
+	g.traceable = g.traceable || (succeeds && keeps_doubts);
+	n.diskless = n.diskless && !(succeeds && g.write.leaving);
 	g.completed = succeeds; copy(g.write, blank); n.writing = 0;
 	CODE(write_ends())
 }
@@ -241,7 +273,7 @@ inline daemon_starts() {
 	g.readable = 0; g.expired = 0; g.fenced = 0; g.round_trip = 0; g.left = 0;
 	g.registered = !cs.leave_sent && !g.recalls_release;
 	g.ready = starts_ready; g.announced = g.ready; g.announced_size = n.size;
-	g.released = 0; g.stopped = 0; g.left_peer = 0;
+	g.released = 0; g.stopped = 0; g.left_peer = 0; start_doubt();
 	CODE(daemon_starts());
 	when(!cs.vote || !has(i, votes), g.counted = NO_MARK; CODE(withdraw()))
 }
@@ -250,7 +282,7 @@ inline daemon_starts() {
 inline boots() {
 	when(BROKEN(memory_ends_at_boot), recall()); when(!BROKEN(memory_ends_at_boot), memory_ends());
 	when(!BROKEN(power_fencing), vote_ends());
-	cs.members = first_ring; cs.leave_sent = 0; CODE(boots());
+	cs.members = first_ring; own.block.in_ring = 0; cs.leave_sent = 0; CODE(boots());
 	daemon_starts()
 }
 #define may_be_reset(k)	(!corosyncs[1 - (k)].leave_sent || BROKEN(leave_precedes_reset))
@@ -260,29 +292,33 @@ inline boots() {
 #define hidden_boot	((n.result || g.fenced) && other.new_daemon && other.block.current && !BROKEN(fenced_slot_readable))
 #define has_size(k)	(has(i, two) * ((k) == 2) + has(i, three) * ((k) == 3) + has(i, four) * ((k) == 4))
 #define option(value, test) if :: skip :: (test) -> choice = choice | value fi
+#define WITH_BOTH	(1 << 3 | 1 << 7 | 1 << 15) /* the memberships AB, ABC and ABCD */
 #define votes_alone(k)	(corosyncs[k].vote == 1 << (k))
 
 /* Reset the variables that cannot have an effect any more, which saves most of the states. */
 inline forget() {
 	g.checked = g.checked && has(i, fences) && !g.fenced;
-	other.changed = other.changed || !(n.result || g.fenced || has(1 - i, leaves));
-	other.new_daemon = other.new_daemon && has(i, fences);
+	other.changed = other.changed || !(n.result || g.fenced || g.doubt || has(1 - i, leaves));
+	other.new_daemon = other.new_daemon && (has(i, fences) || g.doubt);
 	other.block.releases = other.block.releases && (!g.released || BROKEN(release_names_daemon));
-	g.peer.releases = 0; g.expired = 0; g.left = g.left && has(1 - i, writes_record);
+	g.peer.doubts = 0; g.peer.in_ring = 0; g.peer.releases = 0; g.expired = 0; g.left = g.left && has(1 - i, writes_record);
 	when(!g.peer.leaving && !n.reading && other.changed, g.peer.mark = NO_MARK)
 }
 
 inline check_goals() {
-	b_has_voted = BROKEN(vote_after_release) && (b_has_voted || (votes_alone(1) && guards[1].stopped));
+	b_has_voted = b_has_voted || (BROKEN(vote_after_release) && votes_alone(1) && guards[1].stopped);
 	REACH(vote_without_any_read, votes_alone(0) && !guards[0].has_read);
 	REACH(vote_after_leave, votes_alone(0) && !guards[0].has_read && guards[0].left);
 	REACH(vote_after_record, votes_alone(0) && guards[0].stopped && guards[0].peer.leaving);
 	REACH(vote_from_memory, i == 0 && votes_alone(0) && g.stopped && !g.has_read && !g.fenced);
 	REACH(vote_after_release, b_has_voted && votes_alone(0) && !guards[0].stopped);
-	REACH(vote_outlasts_mark, votes_alone(0) && disk[0].expired && !corosyncs[0].unmarked);
+	REACH(vote_outlasts_mark, corosyncs[0].vote && disk[0].expired && !corosyncs[0].unmarked);
 	REACH(vote_in_majority, cs.vote && !g.given && outside && by_outage);
 	REACH(vote_in_half, cs.vote && outside && !g.fenced && guards[1 - i].ready && count(cs.members) == 2);
-	REACH(vote_after_fencing, cs.vote == me && g.peer.flag)
+	REACH(vote_after_fencing, cs.vote == me && g.peer.flag);
+	REACH(vote_by_consent, cs.vote && outside && g.by_consent && !g.has_read);
+	b_has_voted = b_has_voted || (BROKEN(vote_after_doubt) && guards[1].consented);
+	REACH(vote_after_doubt, b_has_voted && votes_alone(1) && !guards[1].fenced)
 }
 
 init {
@@ -290,7 +326,7 @@ init {
 		CODE(configure());
 		for (i : 0 .. 1) {
 			n.size = (has(i, four) -> 4 : (has(i, three) -> 3 : 2));
-			own.block.size = n.size; g.allowed = 1; cs.members = first_ring
+			own.block.size = n.size; own.block.leaving = keeps_doubts; g.allowed = 1; cs.members = first_ring
 		}
 		for (i : 0 .. 1) { daemon_starts(); decide() }
 		i = 0; CODE(event_ends())
@@ -324,7 +360,8 @@ end:	do
 		:: d_step { has_size(n.size + 1) -> n.size++ }
 
 		/* Corosync. A node gets each of its memberships at any time. */
-		:: memberships[i] -> choice = me; option(3, memberships[i] >> 3 & 1); option(4, memberships[i] >> 4); option(8, memberships[i] >> 8);
+		:: memberships[i] -> choice = me; option(3, memberships[i] & WITH_BOTH);
+			option(4, memberships[i] >> 4); option(8, memberships[i] >> 8);
 			d_step { when(memberships[i] >> choice & 1, new_ring(choice)) }
 		:: d_step { !g.registered && !cs.leave_sent -> g.registered = 1 }
 
@@ -340,8 +377,13 @@ end:	do
 			    !cs.leaves_due && !cs.leave_sent ->
 			g.round_trip = 1; CODE(round_trip()) }
 
+		/* The peer asks for consent. That may take any time to arrive, and C and D always give it. */
+		:: d_step { peer_asks -> is_asked() }
+		:: n.consent
+
 		/* Restarts and fencing. A daemon that leaves has unregistered the quorum device. */
 		:: d_step { has(i, daemon_restarts) && !n.writing -> recall(); daemon_starts() }
+		:: d_step { has(i, starts_diskless) && !n.writing -> n.diskless = 1; daemon_starts() }
 		:: d_step { has(i, leaves) && !n.writing && g.registered ->
 			vote_ends(); cs.leave_sent = 1; recall(); daemon_starts() }
 		:: d_step { has(i, reboots) && may_be_reset(i) -> boots() }

@@ -16,7 +16,7 @@
 
 /* The fields of a block that vary. */
 struct version {
-	uint64_t incarnation, seq;
+	uint64_t incarnation, seq, ring_seq;
 	uint32_t flags, releases;
 	uint8_t view, members, nodes;
 };
@@ -24,6 +24,7 @@ struct version {
 /* Everything about one node that the model does not have. */
 struct node {
 	uint64_t now_ms, round_trip_ms, ring_seq;
+	struct qd_consent consent;
 	uint64_t incarnation, write_seq, read_seq, read_count;
 	uint64_t memory;	     /* what the daemon has stored for the next one */
 	uint64_t fenced_incarnation; /* the one that it had read when its last fencing began */
@@ -38,7 +39,8 @@ static void lockstep_configure(void), lockstep_daemon_starts(void), lockstep_boo
 	lockstep_new_ring(void), lockstep_round_trip(void), lockstep_leave_arrives(void),
 	lockstep_stamp(void), lockstep_write_ends(void), lockstep_read_begins(void),
 	lockstep_read_ends(void), lockstep_mark_expires(void), lockstep_fencing_begins(void),
-	lockstep_fenced(void), lockstep_withdraw(void), lockstep_decide(void);
+	lockstep_fenced(void), lockstep_withdraw(void), lockstep_decide(void),
+	lockstep_is_asked(void);
 
 #include "verifier.h"
 
@@ -68,19 +70,25 @@ static struct qd_ring_id current_ring(void)
 	return (struct qd_ring_id){ .seq = NODE.ring_seq, .node_id = 1 };
 }
 
-/* Report the model's corosync to the code. `withdrawn` confirms the guard's last vote. */
+/* Return the model's corosync. `withdrawn` confirms the guard's last vote. */
+static struct qd_corosync corosync_state(bool withdrawn)
+{
+	return (struct qd_corosync){ .connected = true,
+				     .consent = NODE.consent,
+				     .ring = current_ring(),
+				     .members = SPEC_CS.members,
+				     .quorum = QUORUM,
+				     .registered = SPEC.registered,
+				     .left = SPEC.left ? qd_bit(PEER_ID) : 0,
+				     .round_trip_sent_ms = NODE.round_trip_ms,
+				     .polled_seq = GUARD->vote.seq,
+				     .polled_accepted = withdrawn,
+				     .polled_ring = current_ring() };
+}
+
 static void corosync_observe(bool withdrawn)
 {
-	const struct qd_corosync cs = { .connected = true,
-					.ring = current_ring(),
-					.members = SPEC_CS.members,
-					.quorum = QUORUM,
-					.registered = SPEC.registered,
-					.left = SPEC.left ? qd_bit(PEER_ID) : 0,
-					.round_trip_sent_ms = NODE.round_trip_ms,
-					.polled_seq = GUARD->vote.seq,
-					.polled_accepted = withdrawn,
-					.polled_ring = current_ring() };
+	const struct qd_corosync cs = corosync_state(withdrawn);
 
 	qd_guard_allow_outage_mode(GUARD, SPEC.allowed);
 	qd_guard_observe_corosync(GUARD, PARAMS, &cs, ++NODE.now_ms);
@@ -94,7 +102,8 @@ static bool decides_to_cast(enum qd_guard_wish wish)
 	       GUARD->vote.cast;
 }
 
-/* Build a slot whose writer shares the reader's ring ID, so that the rules on restarts do not apply. */
+/* Build a slot whose writer shares the reader's ring ID, so that the rules on restarts do not apply. Reading
+ * it does not end the doubts about other slots. */
 static void slot_build(const struct version *version, struct qd_slot *slot)
 {
 	struct qd_status_ext *ext = &slot->block.ext;
@@ -104,7 +113,7 @@ static void slot_build(const struct version *version, struct qd_slot *slot)
 	slot->block.has_ext = true;
 	slot->block.incarnation = version->incarnation;
 	ext->heartbeat_seq = version->seq;
-	ext->flags = version->flags | QD_EXT_IN_USE;
+	ext->flags = version->flags | QD_EXT_IN_USE | QD_EXT_DOUBTS;
 	ext->releases = version->releases;
 	ext->view = version->view;
 	ext->members = version->members;
@@ -125,6 +134,7 @@ static void lockstep_configure(void)
 				.node_id = index + 1,
 				.nodes = qd_nodes_up_to(size),
 				.node_count = size,
+				.outage_mode = true,
 				.node_votes = { 1, 1, 1, 1 },
 				.votes = QUORUM - 1,
 				.expected = 2 * QUORUM - 1,
@@ -148,7 +158,12 @@ static void lockstep_daemon_starts(void)
 
 	TRACE("starts a daemon: ready %d, undelivered leave %d", SPEC.ready, SPEC_CS.leave_sent);
 	if (!NODE.slot.incarnation)
-		NODE.slot = (struct version){ .incarnation = 1, .nodes = PARAMS->nodes };
+		NODE.slot =
+			(struct version){ .incarnation = 1,
+					  .flags = now.disk[now.i].block.leaving ? QD_EXT_LEAVING
+										 : 0,
+					  .nodes = PARAMS->nodes };
+	NODE.consent = (struct qd_consent){ 0 };
 	NODE.incarnation++;
 	NODE.write_seq = NODE.round_trip_ms = 0;
 	NODE.has_fenced = false;
@@ -156,6 +171,27 @@ static void lockstep_daemon_starts(void)
 	qd_guard_init(GUARD, &at_start, NODE.now_ms);
 	qd_guard_set_past_ring(GUARD, current_ring());
 	qd_guard_recall(GUARD, &at_start, NODE.memory);
+	if (SPEC_NODE.diskless)
+		qd_guard_set_diskless_start(GUARD);
+
+	/* The model doubts only the slot of a node that may ask for consent. */
+	GUARD->consent.doubted &= peer_may_ask ? qd_bit(PEER_ID) : 0;
+}
+
+static void lockstep_is_asked(void)
+{
+	struct node *peer = node_of(1 - now.i);
+	struct qd_corosync cs = corosync_state(/* withdrawn */ false);
+
+	TRACE("is asked for its consent: %d", consents);
+	EXPECT(qd_guard_needs_consent(&peer->guard, &params[1 - now.i][now.nodes[1 - now.i].size]),
+	       true);
+	cs.syncing = SPEC_CS.vote && SPEC_CS.vote != SPEC_CS.members;
+	qd_guard_observe_corosync(GUARD, PARAMS, &cs, ++NODE.now_ms);
+	EXPECT(qd_guard_consent(GUARD, PARAMS, qd_bit(PEER_ID)) != 0, consents);
+	if (consents)
+		peer->consent =
+			(struct qd_consent){ .nodes = SPEC_CS.members, .asked_ms = ++peer->now_ms };
 }
 
 static void lockstep_new_ring(void)
@@ -199,7 +235,9 @@ static void lockstep_stamp(void)
 	EXPECT(ext->flags & QD_EXT_VOTING ? ext->view : NO_MARK, model->mark);
 	EXPECT((ext->flags & QD_EXT_OUTAGE_MODE) != 0, model->flag);
 	EXPECT(ext->releases == node_of(1 - now.i)->incarnation, model->releases);
+	EXPECT((ext->flags & QD_EXT_DOUBTS) != 0, model->doubts);
 	NODE.write = (struct version){ .incarnation = block.incarnation,
+				       .ring_seq = NODE.ring_seq,
 				       .seq = ext->heartbeat_seq,
 				       .flags = ext->flags,
 				       .releases = ext->releases,
@@ -255,7 +293,8 @@ static void lockstep_read_ends(void)
 
 	/* This flag keeps the block from replacing the ring ID of qd_guard_set_past_ring(). */
 	slot_build(&NODE.slot, &slots[now.i]);
-	slots[now.i].block.ext.flags |= QD_EXT_COROSYNC_RESTARTED;
+	slots[now.i].block.ext.flags = NODE.slot.flags | QD_EXT_IN_USE | QD_EXT_COROSYNC_RESTARTED;
+	slots[now.i].block.ext.ring.seq = NODE.slot.ring_seq;
 	qd_guard_observe_read(GUARD, PARAMS, slots, qd_nodes_up_to(ALL_NODES), start_ms,
 			      ++NODE.now_ms);
 

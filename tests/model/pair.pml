@@ -12,9 +12,8 @@
 #define pair_blocks	(may_vote_in_pair && !g.released && !BROKEN(wait_for_release))
 
 /* The exception to rule 5: the peer waits for its release, and not for the mark to expire. */
-#define unrivaled	(is_pair && is_ready && (g.stopped || BROKEN(deadline_without_news)) && \
-			 (cs.members == me || BROKEN(deadline_with_peer)) && \
-			 (!has(i, watchdog) || BROKEN(deadline_with_watchdog)))
+#define pair_unrivaled	((g.stopped || BROKEN(deadline_without_news)) && \
+			 (cs.members == me || BROKEN(deadline_with_peer)))
 
 /* ==== First-hand news ==== */
 

@@ -10,12 +10,13 @@
 # objects_build OPTIMIZATION: compile the changed files, and set the array `objects`. If a header has
 # changed, compile the I/O-free parts of the daemon. The tests keep the original header.
 objects_build() {
-	local file files=$changed
+	local file files=$changed xml_flags
+	read -ra xml_flags <<<"$(pkg-config --cflags libxml-2.0)"
 	[[ $changed != *.h* ]] || files=$(echo qdiskd/core/*/*.c)
 	objects=()
 	for file in $files; do
-		(cd "$dir" && ${CC:-gcc} -std=gnu11 "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -DQD_HEURISTICSDIR='"/"' -DQD_SBINDIR='"/"' \
-			-Iinclude -iquote qdiskd -c -o "${file%.c}.o" "$file") || { echo "does not compile"; return 1; }
+		(cd "$dir" && ${CC:-gcc} -std=gnu2x "$1" -g -D_GNU_SOURCE -DQD_VERSION='"0"' -DQD_HEURISTICSDIR='"/"' -DQD_SBINDIR='"/"' \
+			-Iinclude -iquote qdiskd "${xml_flags[@]}" -c -o "${file%.c}.o" "$file") || { echo "does not compile"; return 1; }
 		objects+=("$dir/${file%.c}.o")
 	done
 }

@@ -147,7 +147,7 @@ static void corosync_loads(struct sim_world *w, struct sim_node *n)
 	w->setup.consensus_ms = f->consensus_ms;
 	sim_vote_counts(w, n, f->expected_votes, f->device_votes);
 	/* The node cannot advertise its smaller quorum to all peers, which breaks the assumption
-	 * votequorum-semantics of qdisk-proof(7). */
+	 * votequorum-semantics of doc/proof.txt. */
 	if (n->count.quorum < w->quorum && !can_advertise(w, n))
 		n->excused |= EXCEPTION(lowered_quorum, true);
 	sim_notify_cs_config(n);

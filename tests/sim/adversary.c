@@ -5,7 +5,7 @@
  * It casts and withdraws the vote at random, asks for grants and claims survivor leases whatever the
  * election says, skips heartbeats, and ignores the rules' requests to self-fence or to kill
  * corosync. It also announces and renounces outage mode, releases its peer and fences at any time.
- * It leaves alone what qdisk-proof(7) lists as trusted: the results of
+ * It leaves alone what doc/proof.txt lists as trusted: the results of
  * fencing, and the watchdog. The checker reports only no-split-brain in such a run. */
 #include "sim.h"
 
@@ -106,20 +106,18 @@ static void vote_invent(struct sim_node *n, const struct qd_state *s, const stru
 }
 
 /* Fence any peer, whether or not it is a member, and with or without the disk. */
-static void fencing_invent(struct sim_node *n, const struct qd_state *s, struct qd_actions *out)
+static void fencing_invent(struct sim_node *n, const struct qd_state *s)
 {
 	const uint32_t id = (uint32_t)sim_random(n->world, 1, sim_regular_count(n->world));
 
-	if (id == n->id || !qd_has(s->params.nodes, id) || n->fencing[id].in_progress ||
+	if (id == n->id || !qd_has(s->params.nodes, id) || n->other_fencing[id].in_progress ||
 	    !chance(n, 50))
 		return;
 
 	/* That would put a fresh disk into use, although the victim will boot with the old one. */
 	if (sim_by_id(n->world, id)->disk != n->disk)
 		return;
-	out->action[out->count++] = (struct qd_action){
-		.type = QD_ACT_FENCE, .node = id, .incarnation = s->peer[id - 1].block.incarnation
-	};
+	sim_fence_node_runs(n->world, n, id);
 }
 
 void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in,
@@ -142,6 +140,6 @@ void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in
 	if (!s->finished)
 		vote_invent(n, s, in, out);
 	if (!s->finished && in->tick && n->adversary.fences)
-		fencing_invent(n, s, out);
+		fencing_invent(n, s);
 	qd_step_enforce(s, in, out);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The property no-false-fencing: a node is not fenced, evicted or reset if it has shown that it is
- * alive within the last eviction_timeout. qdisk-proof(7) defines the property and its
- * exceptions. The property no-eviction-of-silent-member has the same exceptions, and is checked here
+ * alive within the last eviction_timeout. doc/proof.txt defines the property, and exceptions.txt
+ * its exceptions. The property no-eviction-of-silent-member has the same exceptions, and is checked here
  * too, as is no-unrequested-reset. */
 #include "sim.h"
 
@@ -188,6 +188,17 @@ static uint64_t heartbeat_found(const struct sim_world *w, const struct sim_node
 								  : w->storage.completed[id];
 }
 
+/* Return the lead on which the victim can count. A reload during the partition does not prolong it. */
+static uint32_t race_delay_ms(const struct sim_node *by, const struct sim_node *victim)
+{
+	const struct qd_params *p = &by->d.engine.state.params;
+	const uint32_t agreed_ms = victim->d.engine.state.outage.timings.fence_delay_ms;
+
+	if (victim->is_old)
+		return p->old_fence_delay_ms;
+	return agreed_ms && agreed_ms < p->fence_delay_ms ? agreed_ms : p->fence_delay_ms;
+}
+
 /* Return true if `by` has won the race of a pair. The victim must have been a member since the corosync
  * of `by` started. It must also have had fence_delay to fence first, both since their separation and
  * since it could have declared `by` dead. */
@@ -195,8 +206,7 @@ static bool wins_without_disk(const struct sim_world *w, const struct sim_node *
 			      const struct sim_node *victim)
 {
 	const struct qd_params *p = &by->d.engine.state.params;
-	const uint64_t delay =
-		1000 * (uint64_t)(victim->is_old ? p->old_fence_delay_ms : p->fence_delay_ms);
+	const uint64_t delay = 1000 * (uint64_t)race_delay_ms(by, victim);
 	const uint64_t verdict = 1000 * by->d.engine.state.enforced.eviction_timeout_ms;
 
 	if (qd_count(p->nodes) != 2 || !p->outage_mode || !qd_has(by->joined, victim->id))
@@ -212,9 +222,7 @@ void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *
 
 	if (s->self.has_heartbeat && !s->self.heartbeat_lapsed)
 		return;
-	sim_fail_unless(w,
-			EXCEPTION(requested, s->peer[victim->id - 1].fence_requested) |
-				EXCEPTION(race_won, wins_without_disk(w, by, victim)),
+	sim_fail_unless(w, EXCEPTION(race_won, wins_without_disk(w, by, victim)),
 			"no-false-fencing", victim->id,
 			"is fenced by a node without the disk that may not do so");
 }
@@ -235,6 +243,18 @@ static void check_silent_member(struct sim_world *w, const struct sim_node *by,
 	if (w->now - heartbeat < sim_drifted(w, 1000 * qd_vote_lifetime_ms(&by->d.params)))
 		sim_fail_unless(w, exceptions, "no-eviction-of-silent-member", victim->id,
 				"is evicted or fenced before corosync has dropped it");
+}
+
+/* Return for how long the victim may lack the disk under these parameters; 0 if that is no reason to
+ * fence it. Without a configured path_timeout, that depends on the storage of its services. */
+static uint64_t path_limit_ms(const struct qd_params *p, const struct sim_node *victim)
+{
+	const uint64_t storage_ms =
+		victim->data == QD_STORAGE_FAILS ? qd_vote_lifetime_ms(p) : p->storage_timeout_ms;
+
+	if (victim->data == QD_STORAGE_NOT_LOST || !p->storage_timeout_ms)
+		return p->path_timeout_ms;
+	return storage_ms < p->path_timeout_ms ? storage_ms : p->path_timeout_ms;
 }
 
 /* Check a decision of `by` to evict or fence this incarnation of the victim. `by` is NULL, and the
@@ -267,9 +287,16 @@ void sim_check_false_fencing(struct sim_world *w, const struct sim_node *by,
 	if (in_maintenance(w, by) && !by->d.engine.state.peer[victim->id - 1].fenced)
 		sim_fail_unless(w, exceptions, "no-false-fencing", victim->id,
 				"is evicted or fenced during a maintenance window");
-	exceptions |= EXCEPTION(path_timeout,
-				p->path_timeout_ms && w->now - heartbeat + 4 * w->interval_us >=
-							      1000 * p->path_timeout_ms);
+	exceptions |= EXCEPTION(path_timeout, path_limit_ms(p, victim) &&
+						      w->now - heartbeat + 4 * w->interval_us >=
+							      1000 * path_limit_ms(p, victim));
+
+	/* A machine that has been reported as off since its last heartbeat need not be waited for. */
+	if (by && sim_was_reported_off(w, by, victim->id)) {
+		if (!by->power_query[victim->id].was_on)
+			return;
+		exceptions |= EXCEPTION(false_success, true);
+	}
 	last_alive = last_alive > heartbeat ? last_alive : heartbeat;
 	if (w->now - last_alive >= least) {
 		if (by)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The property no-mutual-fencing of qdisk-proof(7).
+/* The property no-mutual-fencing of doc/proof.txt.
  *
  * A fence device carries out a command even if the requester has lost its power meanwhile. Two nodes
  * therefore fence each other as soon as one sends a command while the other's is under way. */
@@ -79,6 +79,21 @@ static sim_exceptions delay_exceptions(struct sim_world *w, const struct sim_com
 	       EXCEPTION(slow_device, late && !awaited);
 }
 
+/* Nothing excuses two crossing commands after a single fault. */
+static sim_exceptions exceptions_of(struct sim_world *w, const struct sim_node *by,
+				    const struct sim_node *victim)
+{
+	const struct sim_command *first = &victim->command[by->index];
+	const struct sim_command *second = &by->command[victim->index];
+	const bool in_order = first->decided_at <= second->decided_at;
+
+	if (sim_has_one_fault(w))
+		return 0;
+	return race_exceptions(w, by, victim) |
+	       delay_exceptions(w, in_order ? first : second, in_order ? second : first,
+				by->d.params.fence_delay_ms);
+}
+
 void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 			     const struct sim_node *victim, uint64_t decided_at, uint64_t acts_at)
 {
@@ -86,12 +101,12 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 	const struct sim_command *first = &victim->command[by->index];
 	struct sim_command *second = &by->command[victim->index];
 	const struct sim_fencing *own = &by->fencing[victim->id];
-	const bool in_order = first->decided_at <= decided_at;
 
 	sim_separation_track(w, by);
 	*second = (struct sim_command){
 		.decided_at = decided_at,
 		.acts_at = acts_at,
+		.victim_power_gen = victim->power_gen,
 		.alone_at = by->alone_at,
 		.by_pacemaker = qd_has(by->pacemaker.pending, victim->id) ||
 				(own->in_progress && own->for_pacemaker),
@@ -103,11 +118,7 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 	if (!acts_at)
 		return;
 	if (first->acts_at > w->now)
-		sim_fail_unless(w,
-				race_exceptions(w, by, victim) |
-					delay_exceptions(w, in_order ? first : second,
-							 in_order ? second : first,
-							 by->d.params.fence_delay_ms),
-				"no-mutual-fencing", by->id, "fences a node that is fencing it");
+		sim_fail_unless(w, exceptions_of(w, by, victim), "no-mutual-fencing", by->id,
+				"fences a node that is fencing it");
 	sim_check_power_loss(w, victim);
 }

@@ -1,24 +1,36 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The properties one-side-survives, switch-restart-resets-no-node and eventual-takeover of
- * qdisk-proof(7). They concern what qdiskd and Pacemaker do together, in the kind "real". */
+ * doc/proof.txt. They concern what qdiskd and Pacemaker do together, in the kind "real". */
 #include "sim.h"
 
 /* A takeover that has been due for this long will not happen. The time covers a failed turn of every
  * other partition, and the fencing of four nodes one after the other. */
 #define TAKEOVER_US 400000000u
 
+/* Return true if a fence device has reported a false success in this run. */
+static bool device_has_lied(const struct sim_world *w)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (w->node[i].lied_about_at)
+			return true;
+	}
+	return false;
+}
+
+bool sim_has_one_fault(const struct sim_world *w)
+{
+	return w->goal.single_fault && !w->goal.link_flaps && !device_has_lied(w);
+}
+
 void sim_check_power_loss(struct sim_world *w, const struct sim_node *n)
 {
 	struct sim_goal *goal = &w->goal;
-	/* The speed of the devices matters only if one side has lost the disk. */
-	const bool slow =
-		w->setup.disk_in_group_0 && w->setup.fence_max_ms > n->d.params.fence_delay_ms;
 
 	goal->reset |= qd_bit(n->id);
 	if ((goal->reset & goal->side) && (goal->reset & ~goal->side))
-		sim_fail_unless(
-			w, EXCEPTION(slow_device, slow) | EXCEPTION(false_success, n->undead),
-			"one-side-survives", n->id, "both sides of one split have lost a node");
+		sim_fail_unless(w, EXCEPTION(false_success, device_has_lied(w)),
+				"one-side-survives", n->id,
+				"both sides of one split have lost a node");
 	if (goal->all_survive)
 		sim_fail(w, "switch-restart-resets-no-node", n->id,
 			 "is reset by a restart of the switch");
@@ -111,34 +123,15 @@ static const struct sim_node *waiting_node(const struct sim_world *w)
 	return found;
 }
 
-/* Return why the partition of `holder` may keep quorum, although only that of `n` can fence. */
-static sim_exceptions holder_exceptions(const struct sim_node *holder, const struct sim_node *n)
-{
-	const qd_mask nodes = n->d.params.nodes;
-	const struct sim_pacemaker *p = &holder->pacemaker;
-	const bool passed_probe = qd_is_majority(n->co.members, nodes) ||
-				  (n->d.engine.probe.results & QD_EXT_CAN_FENCE);
-
-	return EXCEPTION(unlimited_turn,
-			 qd_is_majority(holder->co.members, nodes) || p->has_fenced) |
-	       EXCEPTION(kept_services, p->serves && !p->freezes && !passed_probe);
-}
-
 void sim_check_takeover(struct sim_world *w)
 {
 	const struct sim_node *n = waiting_node(w);
-	sim_exceptions exceptions = 0;
 
 	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by)
 		w->goal.waits_since = w->now;
-	if (!n || w->now - w->goal.waits_since <= TAKEOVER_US)
-		return;
-	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		if (sim_has_turn(&w->node[i]) && !sim_reaches_devices(w, &w->node[i]))
-			exceptions |= holder_exceptions(&w->node[i], n);
-	}
-	sim_fail_unless(w, exceptions, "eventual-takeover", n->id,
-			"could fence and take over, but keeps waiting");
+	if (n && w->now - w->goal.waits_since > TAKEOVER_US)
+		sim_fail(w, "eventual-takeover", n->id,
+			 "could fence and take over, but keeps waiting");
 }
 
 bool sim_outcome_is_open(const struct sim_world *w)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The properties no-outdated-start and last-node-starts of qdisk-proof(7).
+/* The properties no-outdated-start and last-node-starts of doc/proof.txt.
  *
  * The checker does not look at the records on the disk. It takes the last quorate membership from what
  * corosync has reported, as soon as one of its daemons has had a whole cycle in which to record it. */

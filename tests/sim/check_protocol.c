@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Checks of individual rules of qdisk-protocol(7), made at the moment when the daemon acts, and of the
+/* Checks of individual rules of doc/protocol.txt, made at the moment when the daemon acts, and of the
  * properties survivor-quorum and quorum-during-outage. check.c lists the violation codes. */
 #include "sim.h"
 

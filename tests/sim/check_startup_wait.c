@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The property no-early-start of qdisk-proof(7).
+/* The property no-early-start of doc/proof.txt.
  *
  * The checker does not ask a daemon whether it waits. It follows the corosync processes, their
  * memberships, the blocks that the disk has delivered to each machine, and the confirmations. */
@@ -9,6 +9,7 @@
 static void absence_restart(struct sim_absence *a, uint64_t since)
 {
 	*a = (struct sim_absence){ .since = since,
+				   .acknowledged = a->acknowledged,
 				   .incarnation = a->incarnation,
 				   .ran_cman = a->ran_cman };
 }
@@ -21,6 +22,13 @@ void sim_startup_begins(const struct sim_world *w, struct sim_node *n)
 	n->joined = 0;
 	for (uint32_t id = 0; id < SIM_SLOTS; id++)
 		absence_restart(&n->absence[id], w->now);
+}
+
+/* A fencing that ends while corosync is stopped counts for the wait that begins with its next start. */
+void sim_absence_fenced(const struct sim_world *w, struct sim_node *n, uint32_t id)
+{
+	n->absence[id].confirmed_at = w->now;
+	n->absence[id].acknowledged |= !n->co.up;
 }
 
 /* The membership of `n` may still contain an earlier corosync process of a member. */
@@ -41,8 +49,10 @@ static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
 	const struct qd_block *b = &slot->block;
 
 	/* A slot that mkqdisk has emptied does not show that its node has run. */
-	if (b->incarnation && a->incarnation != b->incarnation)
+	if (b->incarnation && a->incarnation != b->incarnation) {
 		a->since = n->read_start;
+		a->acknowledged = false;
+	}
 	a->incarnation = b->incarnation;
 	a->ran_cman = b->incarnation && !b->has_ext;
 	a->on_purpose = (b->ext.flags & QD_EXT_LEAVING) != 0;
@@ -55,8 +65,10 @@ void sim_absences_track(struct sim_node *n)
 
 		if (n->d.engine.read_io == QD_IO_OK && slot->result == QD_SLOT_OK)
 			slot_was_read(n, slot, &n->absence[id]);
-		if (qd_has(n->co.members & n->cs_thread.cs.members, id))
-			absence_restart(&n->absence[id], n->read_start);
+		if (!qd_has(n->co.members & n->cs_thread.cs.members, id))
+			continue;
+		absence_restart(&n->absence[id], n->read_start);
+		n->absence[id].acknowledged = false;
 	}
 }
 
@@ -65,7 +77,7 @@ static bool is_spared(const struct sim_world *w, const struct sim_absence *a)
 {
 	const uint32_t delay_ms = w->setup.startup_fence_delay_ms;
 
-	if (a->confirmed_at >= a->since)
+	if (a->confirmed_at >= a->since || a->acknowledged)
 		return false;
 	if (a->on_purpose || delay_ms == QD_NEVER || w->setup.startup == QD_STARTUP_FORBIDS_FENCING)
 		return true;

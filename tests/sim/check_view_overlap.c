@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The property bounded-view-overlap: a node does not keep reporting a quorate view while a member
- * of that view is quorate without it. qdisk-proof(7) defines the property and its exceptions. */
+ * of that view is quorate without it. doc/proof.txt defines the property. */
 #include "sim.h"
 
 /* The allowance beyond vote_lifetime, in intervals. A block must be written and read both at the

@@ -97,7 +97,7 @@ void sim_cpg_set_liveness(struct sim_world *w, struct sim_node *n, struct qd_liv
 
 static bool has_liveness_to_send(const struct sim_cs_thread *thread)
 {
-	return thread->liveness.disk_failed || thread->liveness.probe || thread->liveness.acked;
+	return qd_liveness_msg_repeats(&thread->liveness);
 }
 
 /* The timer for repeating the liveness message has expired. */
@@ -125,7 +125,7 @@ static void inbox_take(struct sim_world *w, struct sim_node *n)
 {
 	struct sim_cs_thread *thread = &n->cs_thread;
 	uint64_t now_ms = sim_local(n, w->now) / 1000;
-	qd_mask before = thread->cs.disk_failed;
+	const struct qd_corosync before = thread->cs;
 
 	for (uint32_t i = 0; i < thread->inbox_count; i++) {
 		if (thread->inbox[i].size)
@@ -143,7 +143,8 @@ static void inbox_take(struct sim_world *w, struct sim_node *n)
 	n->liveness_acked_ms = thread->liveness_state.liveness_acked_ms > n->liveness_acked_ms
 				       ? thread->liveness_state.liveness_acked_ms
 				       : n->liveness_acked_ms;
-	if (thread->cs.disk_failed != before)
+	if (thread->cs.disk_failed != before.disk_failed || thread->cs.asking != before.asking ||
+	    thread->cs.consent.nodes != before.consent.nodes)
 		sim_cs_thread_changed(w, n);
 }
 

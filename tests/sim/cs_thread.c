@@ -3,6 +3,8 @@
  * from a mailbox that holds one vote, keeps a snapshot of corosync's state, and wakes the engine
  * when something relevant has changed. */
 #include "io/corosync/state.h"
+#include <sys/param.h>
+
 #include "sim.h"
 
 static void wake_up(struct sim_world *w, struct sim_node *n)
@@ -33,7 +35,6 @@ static void register_later(struct sim_world *w, struct sim_node *n, uint64_t aft
 static void echo_state_copy(struct sim_node *n)
 {
 	n->cs_thread.cs.stale_cast = n->cs_thread.echo.stale_cast;
-	n->cs_thread.cs.stale_cast_late = n->cs_thread.echo.stale_late;
 	n->cs_thread.cs.stale_cast_inherited = n->cs_thread.echo.stale_past;
 	n->cs_thread.cs.vote_in_flight = cs_echo_vote_in_flight(&n->cs_thread.echo);
 	n->cs_thread.cs.cast_in_flight = cs_echo_cast_in_flight(&n->cs_thread.echo);
@@ -49,8 +50,11 @@ static void snapshot(struct sim_node *n)
 		cs_echo_new_membership(&n->cs_thread.echo);
 		n->cs_thread.kill = 0;
 	}
-	if (!qd_ring_id_equal(cs->ring, co->announced_ring))
+	if (!qd_ring_id_equal(cs->ring, co->announced_ring)) {
 		liveness_msg_new_membership(&n->cs_thread.liveness_state, co->announced_ring);
+		cs->membership_count += MAX(co->announced_count - n->cs_thread.announced_count, 1);
+	}
+	n->cs_thread.announced_count = co->announced_count;
 	if (co->announced_ring.seq == co->reported_seq)
 		cs_echo_synced(&n->cs_thread.echo);
 	cs->ring = co->announced_ring;
@@ -352,7 +356,6 @@ void sim_cs_thread_run(struct sim_world *w, struct sim_node *n)
 	echo_state_copy(n);
 	if (thread->cs.stale_cast != before.stale_cast ||
 	    thread->cs.stale_cast_inherited != before.stale_cast_inherited ||
-	    thread->cs.stale_cast_late != before.stale_cast_late ||
 	    thread->cs.late_cast_in_flight != before.late_cast_in_flight ||
 	    thread->cs.vote_in_flight != before.vote_in_flight ||
 	    thread->cs.cast_in_flight != before.cast_in_flight)

@@ -334,12 +334,12 @@ static bool unlisted_node_runs(const struct daemon *d)
 	return false;
 }
 
-/* Like startup_without_disk(), start a node of a pair whose usual disk does not answer. */
+/* Like startup_without_disk(), start a node whose usual disk does not answer. */
 static bool start_without_disk(struct daemon *d)
 {
 	const struct sim_node *n = sim_self;
 
-	if (!d->params.outage_mode || d->params.node_count != 2 || d->restarted.coordinated)
+	if (!d->params.outage_mode || d->restarted.coordinated)
 		return false;
 	if (n->world->now >= n->hang_until ||
 	    strcmp(n->remembered_label.name, d->config.label) != 0)
@@ -472,6 +472,7 @@ bool sim_main_begin(struct sim_node *n)
 		d->reload.next_params = d->params;
 		n->reload_expected = false;
 		n->remembered_label = d->disk.label;
+		n->diskless_start |= d->disk.absent && d->params.node_count != 2;
 		uses_disk(n, d->disk.path[0] == '1');
 		return true;
 	}

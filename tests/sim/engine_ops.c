@@ -67,6 +67,16 @@ static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, b
 	sim_disk_write(w, n, slot, copy, whole_slot ? copy + SIM_NOTICE_OFFSET : NULL, durable);
 }
 
+/* Add what a node reports about the storage of its services. Its reads take no time. */
+static void storage_announce(const struct sim_node *from, struct qd_announced *announced)
+{
+	if (from->data == QD_STORAGE_NOT_LOST || from->is_old ||
+	    !qd_storage_check_wanted(&from->d.engine.state))
+		return;
+	announced->storage_lost |= qd_bit(from->id);
+	announced->storage_fails |= from->data == QD_STORAGE_FAILS ? qd_bit(from->id) : 0;
+}
+
 /* The daemons' settings arrive at once, unless corosync's traffic has stalled. */
 static struct qd_announced announced_to(const struct sim_node *n)
 {
@@ -80,6 +90,7 @@ static struct qd_announced announced_to(const struct sim_node *n)
 		if (!from->running || from->is_cman || !from->cs_thread.cs.connected)
 			continue;
 		announced.nodes |= qd_bit(from->id);
+		storage_announce(from, &announced);
 		if (from->is_old)
 			announced.old |= qd_bit(from->id);
 		else
@@ -89,15 +100,60 @@ static struct qd_announced announced_to(const struct sim_node *n)
 	return announced;
 }
 
+/* Return true if the node that passes the token to `n` can still repeat it. */
+static bool token_is_repeated(const struct sim_node *n)
+{
+	const struct sim_world *w = n->world;
+
+	for (uint64_t rest = n->co.machines; rest; rest &= rest - 1) {
+		const struct sim_node *from = &w->node[__builtin_ctzll(rest)];
+
+		if (sim_successor(w, from, n->co.machines) == n)
+			return from != n && sim_totem_alive(from) && sim_linked(w, from, n);
+	}
+	return false;
+}
+
+/* Return when the adapter finds that the token stands still, at the latest. A token is repeated until
+ * its sender's timeout. Qdisk 1.0.0 tests the traffic all the time, and makes its peers do so. */
+static uint64_t standstill_found_at(const struct sim_node *n)
+{
+	const struct sim_world *w = n->world;
+	const struct qd_params *p = &n->d.engine.state.params;
+	const uint64_t delay_ms = qd_token_look_ms(p->token_ms, p->consensus_ms) +
+				  qd_token_still_ms(p->token_ms) +
+				  (token_is_repeated(n) ? p->token_ms : 0);
+
+	for (uint64_t rest = n->co.machines; rest; rest &= rest - 1) {
+		if (w->node[__builtin_ctzll(rest)].is_old)
+			return n->co.lost_at;
+	}
+	return n->co.lost_at + 1000 * delay_ms;
+}
+
+/* Return when the adapter sent the test message that has not returned, or 0 if there is none. */
+static uint64_t test_sent_ms(struct sim_node *n)
+{
+	struct sim_cs_thread *t = &n->cs_thread;
+	const uint64_t now = n->world->now;
+
+	if (!n->co.lost_at || !t->cs.connected || !qd_ring_id_equal(t->cs.ring, n->co.ring))
+		return 0;
+	if (t->test_sent_at < n->co.lost_at && now >= standstill_found_at(n))
+		t->test_sent_at = standstill_found_at(n);
+	if (t->test_sent_at < n->co.lost_at && qd_traffic_test_wanted(&n->d.engine.state))
+		t->test_sent_at = now;
+	return t->test_sent_at < n->co.lost_at ? 0 : sim_local(n, t->test_sent_at) / 1000;
+}
+
 static void op_corosync(void *ctx, uint64_t now_ms, struct qd_corosync *ret_cs)
 {
 	struct sim_node *n = node_of(ctx);
 
 	*ret_cs = n->cs_thread.cs;
 	ret_cs->announced = announced_to(n);
-	if (n->co.lost_at && n->cs_thread.cs.connected &&
-	    qd_ring_id_equal(n->cs_thread.cs.ring, n->co.ring))
-		ret_cs->test_sent_ms = sim_local(n, n->co.lost_at) / 1000;
+	ret_cs->restarting = ret_cs->process_exited && n->co.up;
+	ret_cs->test_sent_ms = test_sent_ms(n);
 	ret_cs->stalled = n->cs_thread.hung &&
 			  now_ms - n->cs_thread.hung_since_ms > n->d.params.timings.interval_ms;
 }
@@ -159,17 +215,20 @@ void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim)
 		 v->power_gen);
 }
 
-/* ---- Fencing, which succeeds or fails after a random time ---- */
+/* ---- Fencing ---- */
 
-static void fencing_check(struct sim_world *w, struct sim_node *n, uint32_t node_id,
-			  uint64_t incarnation)
+/* Check the decision to fence a node, whatever means will carry it out. */
+static void fencing_check(struct sim_world *w, struct sim_node *n, uint32_t node_id)
 {
+	const struct qd_fence_attempt *attempt = &n->d.engine.state.peer[node_id - 1].op.attempt;
 	const struct sim_node *victim = sim_by_id(w, node_id);
+	const uint64_t incarnation = attempt->incarnation;
 
 	/* Under freeze, the daemon makes the request that Pacemaker would make if it had quorum. */
 	n->fencing[node_id].for_pacemaker = n->pacemaker.freezes &&
 					    !qd_has(n->cs_thread.cs.members, node_id) &&
-					    n->d.engine.state.peer[node_id - 1].fencing_first;
+					    attempt->precedes_vote;
+	n->fencing[node_id].victim_power_gen = victim ? victim->power_gen : 0;
 	if (n->fencing[node_id].for_pacemaker)
 		sim_check_fence_requested(w, n, node_id);
 	sim_check_not_outdated(w, n, "fences a node although its own data is outdated");
@@ -187,146 +246,9 @@ static void fencing_check(struct sim_world *w, struct sim_node *n, uint32_t node
 	}
 }
 
-/* End the operation with this result after `takes` microseconds, instead of as scheduled before. */
-static void fencing_ends(struct sim_node *n, uint32_t node_id, enum qd_fence_result result,
-			 uint64_t takes)
+static void op_fence(void *ctx, uint32_t node_id, struct qd_fence_order order)
 {
-	struct sim_fencing *f = &n->fencing[node_id];
-
-	f->result = result;
-	f->ends = n->world->now + takes + 1;
-	sim_push(n->world, f->ends, SIM_EV_FENCED, n->index, node_id, n->daemon_gen);
-}
-
-/* A scenario describes the devices that Pacemaker would use in its model of Pacemaker. */
-static bool uses_scripted_device(const struct sim_node *n, uint32_t node_id)
-{
-	return n->fencing[node_id].for_pacemaker && n->world->setup.kind == SIM_KINDS;
-}
-
-/* Pacemaker passes a request on to any member that can use the device. */
-static bool device_works(struct sim_world *w, const struct sim_node *n, uint32_t node_id)
-{
-	if (!uses_scripted_device(n, node_id))
-		return sim_rng_chance(&w->rng, w->setup.fence_ok_per_mille) &&
-		       sim_reaches_device(w, n, node_id);
-	for_each_node (id, n->co.members) {
-		const struct sim_pacemaker *p = &sim_by_id(w, id)->pacemaker;
-
-		if (p->device_works && !qd_has(p->broken, node_id))
-			return true;
-	}
-	return false;
-}
-
-static void agent_runs(struct sim_world *w, struct sim_node *n, uint32_t node_id)
-{
-	struct sim_fencing *f = &n->fencing[node_id];
-	const struct sim_node *victim = sim_by_id(w, node_id);
-	const uint64_t takes =
-		1000 * (uses_scripted_device(n, node_id)
-				? n->pacemaker.operation_ms
-				: sim_random(w, w->setup.fence_min_ms, w->setup.fence_max_ms));
-	const bool works = device_works(w, n, node_id);
-	const bool false_success =
-		(sim_rng_chance(&w->rng, w->setup.fence_false_success_per_mille) ||
-		 (works && qd_has(w->setup.wrong_plugs, node_id))) &&
-		!w->setup.fabric_fencing;
-	const bool early = works && w->setup.devices_answer_early;
-	const enum qd_fence_result result = works && w->setup.fabric_fencing ? QD_FENCE_FABRIC
-					    : works || false_success	     ? QD_FENCE_SUCCESS
-									     : QD_FENCE_FAILED;
-	uint64_t acts_at = 0;
-
-	f->retries = false;
-	f->false_success = false_success || early;
-	w->stats.fences++;
-	sim_trace_add(w, n->id, "fences node %llu, which will take %llu ms", node_id, takes / 1000,
-		      0);
-	if (works && !false_success && !w->setup.fabric_fencing) {
-		acts_at = w->now +
-			  sim_random(w, w->setup.devices_act_last ? takes : takes / 2, takes);
-		sim_push(w, acts_at, SIM_EV_FENCE_HIT, n->index, node_id, 0);
-	}
-	if (victim)
-		sim_check_fence_command(w, n, victim, f->decided_at, acts_at);
-	fencing_ends(n, node_id, result, early ? 0 : takes);
-}
-
-static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
-{
-	struct sim_node *n = node_of(ctx);
-	struct sim_world *w = n->world;
-	struct sim_fencing *f = &n->fencing[node_id];
-	const struct sim_node *victim = sim_by_id(w, node_id);
-
-	fencing_check(w, n, node_id, incarnation);
-	f->in_progress = true;
-	f->decided_at = w->now;
-	f->retries = false;
-	f->incarnation = incarnation;
-	f->victim_power_gen = victim ? victim->power_gen : 0;
-	if (n->pacemaker.runs && n->news[node_id].unused) {
-		/* The daemon does not repeat what Pacemaker has just done, or has claimed to do. */
-		n->news[node_id].unused = false;
-		fencing_ends(n, node_id, QD_FENCE_SUCCESS, 0);
-		f->false_success = victim && victim->undead;
-	} else if (w->setup.agent_retry_ms && !sim_reaches_device(w, n, node_id)) {
-		f->retries = true;
-		fencing_ends(n, node_id, QD_FENCE_FAILED, 1000 * (uint64_t)w->setup.agent_retry_ms);
-	} else {
-		agent_runs(w, n, node_id);
-	}
-}
-
-void sim_agents_retry(struct sim_world *w, struct sim_node *n)
-{
-	for_each_node (id, n->running && !n->frozen ? n->d.params.nodes : 0) {
-		if (n->fencing[id].retries && w->now < n->fencing[id].ends &&
-		    sim_reaches_device(w, n, id))
-			agent_runs(w, n, id);
-	}
-}
-
-void sim_fence_hit(struct sim_world *w, uint32_t victim)
-{
-	struct sim_node *v = sim_by_id(w, victim);
-
-	if (!v)
-		return;
-	sim_power_off(w, v, "is fenced");
-	sim_check_known_off(w, victim);
-}
-
-/* Return true if `n` has missed a heartbeat in a slot that it cannot read. That heartbeat will look like
- * a false success of the agent when the slot becomes readable. */
-static bool heartbeat_is_hidden(const struct sim_world *w, const struct sim_node *n, uint32_t slot)
-{
-	return (n->blind >> slot & 1 || w->storage.unreadable_since[slot]) &&
-	       n->found[slot].completed < w->storage.completed[slot];
-}
-
-void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim)
-{
-	struct sim_fencing *f = &n->fencing[victim];
-	struct sim_node *v = sim_by_id(w, victim);
-
-	/* A stalled daemon receives the result late. */
-	if (!f->in_progress || w->now < f->ends)
-		return;
-	f->in_progress = false;
-	f->heartbeat_was_hidden = heartbeat_is_hidden(w, n, victim);
-	if (f->false_success && v)
-		sim_false_success(w, v);
-	if (f->result == QD_FENCE_FABRIC && v && v->on)
-		v->fabric_fenced = true;
-	if (f->result != QD_FENCE_FAILED)
-		n->absence[victim].confirmed_at = w->now;
-	if (n->pacemaker.runs && n->file.corosync_conf_only)
-		sim_pacemaker_result(w, n, victim, f->result != QD_FENCE_FAILED);
-	qd_engine_fenced(&n->d.engine, victim, f->incarnation, f->result,
-			 !w->setup.second_hand_per_mille ||
-				 !sim_rng_chance(&w->rng, w->setup.second_hand_per_mille));
+	sim_task_order(node_of(ctx)->world, node_of(ctx), node_id, order);
 }
 
 /* ---- Other operations ---- */
@@ -350,6 +272,10 @@ static void op_pet(void *ctx)
 
 static void op_send_liveness(void *ctx, struct qd_liveness_msg liveness)
 {
+	if (node_of(ctx)->is_old) {
+		liveness.readiness = QD_READINESS_UNSTATED;
+		liveness.consents = 0;
+	}
 	sim_cpg_set_liveness(node_of(ctx)->world, node_of(ctx), liveness);
 }
 
@@ -390,6 +316,7 @@ static void op_exit(void *ctx, int status)
 		sim_push(n->world, n->world->now + sim_cycles(n->world, 20), SIM_EV_COROSYNC,
 			 n->index, 0, n->power_gen);
 	}
+	n->diskless_start &= !qd_shutdown_recorded(&n->d.engine.state);
 	sim_daemon_gone(n->world, n);
 	if (n->d.pending.phase == PENDING_STOPPING) {
 		if (sim_main_leave(n->world, n, idle))
@@ -413,6 +340,8 @@ static void op_log(void *ctx, const struct qd_logmsg *logmsg)
 	if (logmsg->id == QD_LOGMSG_FENCE_OK || logmsg->id == QD_LOGMSG_FENCE_WITNESSED)
 		sim_check_fenced(n->world, n, logmsg->node);
 	sim_trace_logmsg(n->world, n->id, logmsg);
+	if (logmsg->id == QD_LOGMSG_FENCE_START)
+		fencing_check(n->world, n, logmsg->node);
 	if (logmsg->id == QD_LOGMSG_SPLIT_DISK)
 		sim_check_split_disk(n->world, n, logmsg->node);
 }
@@ -456,6 +385,8 @@ void sim_engine_ops_init(struct sim_node *n)
 		.unregister = op_unregister,
 		.kill_local_corosync = op_kill_local_corosync,
 		.kill_peer_corosync = op_kill_peer_corosync,
+		.ask_power = sim_power_ask,
+		.end_wait = sim_wait_end,
 		.fence = op_fence,
 		.score = op_score,
 		.pet = op_pet,

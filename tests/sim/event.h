@@ -26,6 +26,8 @@ enum sim_event_kind {
 	SIM_EV_CONNECT,
 	SIM_EV_LIVENESS,
 	SIM_EV_MAIN,
+	SIM_EV_POWER,
+	SIM_EV_WAIT_ENDS,
 	SIM_EV_FENCED,
 	/* Events for a machine. */
 	SIM_EV_FENCE_HIT,

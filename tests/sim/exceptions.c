@@ -10,14 +10,15 @@
 #define NAME_SIZE 32u
 
 static const char *const properties[SIM_EXCEPTED] = {
-	"no-split-brain",	  "bounded-view-overlap",
-	"single-voting-master",	  "no-vote-after-eviction",
-	"no-early-eviction",	  "no-false-fencing",
-	"no-mutual-fencing",	  "no-eviction-of-silent-member",
-	"no-unrequested-reset",	  "fenced-is-dead",
-	"no-early-start",	  "no-outdated-start",
-	"one-side-survives",	  "eventual-takeover",
-	"stalled-node-is-fenced", "service-runs-once",
+	"no-split-brain",	"bounded-view-overlap",
+	"single-voting-master", "no-vote-after-eviction",
+	"no-early-eviction",	"no-false-fencing",
+	"no-mutual-fencing",	"no-eviction-of-silent-member",
+	"no-unrequested-reset", "fenced-is-dead",
+	"no-early-start",	"no-outdated-start",
+	"one-side-survives",	"stalled-node-is-fenced",
+	"service-runs-once",	"no-early-drop",
+	"fenced-once",
 };
 
 static unsigned property_index(const char *name)
@@ -30,7 +31,7 @@ static unsigned property_index(const char *name)
 	return i;
 }
 
-/* Return the name as in qdisk-proof(7). The next call overwrites it. */
+/* Return the name as in exceptions.txt. The next call overwrites it. */
 static const char *exception_name(unsigned x)
 {
 #define IDENTIFIER(name) #name,

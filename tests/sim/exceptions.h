@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The exceptions to the properties. qdisk-proof(7) defines them under EXCEPTIONS, where the names have
- * hyphens instead of underscores. */
+/* The exceptions to the properties. exceptions.txt defines them, with hyphens for underscores. */
 #ifndef TEST_SIM_EXCEPTIONS_H
 #define TEST_SIM_EXCEPTIONS_H
 
@@ -39,10 +38,10 @@
 	X(merge_during_race)  \
 	X(missed_separation)  \
 	X(different_rounds)   \
-	X(unlimited_turn)     \
-	X(kept_services)      \
+	X(new_daemon)         \
 	X(no_witness)         \
-	X(stop_policy)
+	X(stop_policy)        \
+	X(diskless_majority)
 
 #define SIM_EXCEPTION_ENUM(name) SIM_X_##name,
 enum { SIM_EXCEPTION_LIST(SIM_EXCEPTION_ENUM) SIM_EXCEPTIONS };
@@ -54,7 +53,7 @@ typedef uint64_t sim_exceptions;
 #define EXCEPTION(name, condition) ((condition) ? (sim_exceptions)1 << SIM_X_##name : 0)
 
 /* The maximum number of properties that have exceptions. */
-#define SIM_EXCEPTED 17u
+#define SIM_EXCEPTED 18u
 
 /* How many runs have needed an exception to a property, and the lowest of their seeds. */
 struct sim_usage {

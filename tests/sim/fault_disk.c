@@ -276,7 +276,7 @@ static void slot_overwritten(struct sim_world *w, struct sim_node *n)
 /* ---- Labels ---- */
 
 /* Reformatting destroys the voting marks, so no node knows that it must wait for the peers that
- * currently depend on the disk's vote. Excuse those peers, and those that keep relying on a flag for outage mode. qdisk-proof(7) documents this. */
+ * currently depend on the disk's vote. Excuse those peers, and those that keep relying on a flag for outage mode. doc/proof.txt documents this. */
 static void marks_are_lost(struct sim_world *w)
 {
 	sim_last_quorate_forget(w);

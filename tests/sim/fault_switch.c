@@ -204,6 +204,7 @@ static void room_link_fails(struct sim_world *w, struct sim_node *n)
 		sim_push(w, at, SIM_EV_UNDO, n->index, SIM_F_ROOM_LINK, up);
 		at += sim_plan_random(w, SECOND / 2, (up ? 10 : 40) * SECOND);
 	}
+	w->goal.link_flaps = flaps > 0;
 	w->goal.side = w->goal.single_fault && !flaps ? w->setup.second_room.nodes : 0;
 }
 

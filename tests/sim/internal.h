@@ -123,7 +123,28 @@ void sim_adversary_step(void *ctx, struct qd_state *s, const struct qd_input *in
 /** Let the agents of this daemon send their commands, if they now reach the devices. */
 void sim_agents_retry(struct sim_world *w, struct sim_node *n);
 void sim_fence_hit(struct sim_world *w, uint32_t victim);
-void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t victim);
+/** Carry out a QD_ACT_FENCE of `n`. */
+void sim_task_order(struct sim_world *w, struct sim_node *n, uint32_t id,
+		    struct qd_fence_order order);
+/** Pacemaker answers the QD_TASK_REQUEST of `n`. */
+void sim_request_ends(struct sim_node *n, uint32_t id, bool success);
+/** Run the methods of node `id` on `n` as fence_node does, which reports the result to the daemon. */
+void sim_fence_node_runs(struct sim_world *w, struct sim_node *n, uint32_t id);
+/** Handle a SIM_EV_FENCED with this argument. */
+void sim_fenced(struct sim_world *w, struct sim_node *n, uint32_t arg);
+
+/* proof.c */
+/** Report the result of the periodic test of the devices, if it is missing. Call this before each tick. */
+void sim_power_test_tick(struct sim_world *w, struct sim_node *n);
+/** The engine's operations ask_power() and end_wait(). `node` is a struct sim_node. */
+void sim_power_ask(void *node, uint32_t id);
+void sim_wait_end(void *node, struct qd_ring_id ring, qd_mask live);
+/** Return true if `n` has been told that node `id` is off after the last heartbeat that it has read, and
+ * corosync has dropped that node. */
+bool sim_was_reported_off(const struct sim_world *w, const struct sim_node *n, uint32_t id);
+/** The events that those two operations schedule. */
+void sim_power_answer(struct sim_world *w, struct sim_node *n, uint32_t id);
+void sim_wait_ends(struct sim_world *w, struct sim_node *n);
 
 /* fencing.c */
 void sim_check_fenced(struct sim_world *w, const struct sim_node *n, uint32_t victim);
@@ -134,12 +155,19 @@ void sim_false_success(struct sim_world *w, struct sim_node *victim);
 void sim_request_fence(struct sim_world *w, struct sim_node *n);
 /** Run "qdisk-tool fence-ack" for node `id` on `n`. Returns false if the daemon refuses. */
 bool sim_confirm(struct sim_world *w, struct sim_node *n, uint32_t id);
-/** The Pacemaker of `n` tells the daemons in its partition that node `id` has lost power. */
-void sim_pacemaker_announces(struct sim_world *w, const struct sim_node *n, uint32_t id);
-/** The same, after it has cut that power. */
+/** Check the property fenced-once, when `n` is about to switch the device of node `id`. */
+void sim_check_fenced_once(struct sim_world *w, const struct sim_node *n, uint32_t id);
+/** Check what the daemon of `n` has answered to fence_qdisk. */
+void sim_check_request_answer(struct sim_world *w, const struct sim_node *n, uint32_t id,
+			      enum qd_fence_status status);
+/** Return the means with which the daemon of `n` can fence. */
+struct qd_fence_means sim_means(const struct sim_node *n);
+/** The daemon of `n` asks its Pacemaker to fence node `id`. */
+void sim_pacemaker_request(struct sim_world *w, struct sim_node *n, uint32_t id);
+/** The Pacemaker of `n` is told that node `id` is down. */
+void sim_pacemaker_confirms(struct sim_world *w, struct sim_node *n, uint32_t id);
+/** An administrator has the Pacemaker of `n` cut the power of node `id`, which takes no time. */
 void sim_pacemaker_fences(struct sim_world *w, const struct sim_node *n, uint32_t id);
-/** Give the engine those reports for which it waits, although it has not requested them. */
-void sim_news_tick(struct sim_world *w, struct sim_node *n);
 /** With sim_setup.confirmations, sometimes confirm or fence an awaited node that is off. */
 void sim_confirmations_tick(struct sim_world *w, struct sim_node *n);
 void sim_kill_hit(struct sim_world *w, struct sim_node *n, uint32_t victim);
@@ -211,6 +239,8 @@ bool sim_all_linked(const struct sim_world *w, sim_set set);
 
 /* totem.c */
 void sim_totem_change(struct sim_world *w, bool clean);
+/* Form the membership for which the machine is waiting at once, as runtime.force_gather does. */
+void sim_totem_form_now(struct sim_world *w, const struct sim_node *n);
 void sim_totem_form(struct sim_world *w, const struct sim_event *event);
 void sim_totem_install(struct sim_world *w, struct sim_node *n, uint32_t gen);
 void sim_totem_regather(struct sim_world *w, struct sim_node *n, uint32_t gen);
@@ -273,7 +303,7 @@ void sim_check_fence_requested(struct sim_world *w, const struct sim_node *maste
 /** Report a violation as sim_fail() does, but only count it if one of these exceptions covers it. */
 void sim_fail_unless(struct sim_world *w, sim_exceptions exceptions, const char *name,
 		     uint32_t node_id, const char *text);
-/** Return the set with the exception that has this name in qdisk-proof(7), or the empty set. */
+/** Return the set with the exception that has this name in exceptions.txt, or the empty set. */
 sim_exceptions sim_exception_named(const char *name);
 void sim_usage_add(struct sim_usage *sum, struct sim_usage one);
 /** Add the exceptions that the run has needed to the totals. Call this at its end. */
@@ -354,6 +384,8 @@ void sim_check_not_outdated(struct sim_world *w, const struct sim_node *n, const
 /* check_startup_wait.c */
 /** Call this when the corosync of `n` starts. */
 void sim_startup_begins(const struct sim_world *w, struct sim_node *n);
+/** Call this when a task of the daemon on `n` has fenced the node `id`. */
+void sim_absence_fenced(const struct sim_world *w, struct sim_node *n, uint32_t id);
 /** Return true if `n` or one of its members has been quorate since its corosync started. */
 bool sim_partition_was_quorate(struct sim_world *w, const struct sim_node *n);
 /** Record what the membership and the last read show of the other nodes. Call this after each cycle. */
@@ -618,6 +650,9 @@ void sim_scenario_add(struct sim_scenario *scenario);
 	} while (0)
 void sim_scenario_fail(const char *reason) __attribute__((noreturn));
 
+/* Fail the scenario unless the checker has reported this property. Any other violation fails it. */
+void sim_expect_violation(struct sim_world *w, const char *name);
+
 /* Returns NULL on success, or the reason for the failure. */
 const char *sim_scenario_run(struct sim_world *w, const struct sim_scenario *scenario);
 
@@ -651,8 +686,7 @@ bool sim_reaches_room(const struct sim_world *w, const struct sim_node *n, bool 
 /* Return true if the machine reaches the fence device of that node, or of all nodes outside its membership. */
 bool sim_reaches_device(const struct sim_world *w, const struct sim_node *n, uint32_t id);
 bool sim_reaches_devices(const struct sim_world *w, const struct sim_node *n);
-/* Models the daemon's probes_tick(). */
-void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n);
+/** Run the node's prober, and answer its probes. */
 void sim_probes_tick(struct sim_world *w, struct sim_node *n);
 
 /* Return the group, 0 or 1, that must keep quorum when the network splits into these two. */
@@ -666,10 +700,10 @@ void sim_pacemakers_step(struct sim_world *w);
 void sim_pacemaker_tick(struct sim_world *w, struct sim_node *n);
 /** The node's Pacemaker starts or ends together with its corosync, and forgets what it knew. */
 void sim_pacemaker_reset(const struct sim_world *w, struct sim_node *n);
+/** Return what the daemon would find out about the node's Pacemaker. */
+struct qd_pacemaker_facts sim_pacemaker_facts(const struct sim_world *w, const struct sim_node *n);
 /** The node tells its members that it shuts down, so that they do not fence it. */
 void sim_pacemaker_leaves(struct sim_world *w, struct sim_node *n);
-/** The Pacemakers in the partition of `n` learn the result of an operation against node `id`. */
-void sim_pacemaker_result(struct sim_world *w, const struct sim_node *n, uint32_t id, bool success);
 /** Return the nodes that the Pacemaker of `n` must fence before it starts a service. */
 qd_mask sim_unclean_nodes(const struct sim_node *n);
 
@@ -677,6 +711,11 @@ qd_mask sim_unclean_nodes(const struct sim_node *n);
 
 /** Return the setup for this seed. With `nodes` 0, the number of nodes is drawn too. */
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes);
+struct qd_score;
+/** Return a scenario's setup with the timings of the README's cluster.conf. */
+struct sim_setup sim_readme_setup(uint32_t nodes);
+/** Give a machine of that setup the file's parameters before it boots, and initialize its heuristic. */
+void sim_readme_configure(struct sim_world *w, struct sim_node *n, struct qd_score *ret_score);
 /** Configure the daemons and the Pacemakers. Call this before any machine boots. */
 void sim_real_begin(struct sim_world *w);
 /** Draw the plan, which begins now. */
@@ -704,6 +743,8 @@ void sim_standing_update(const struct sim_world *w, struct sim_node *n);
 void sim_check_takeover(struct sim_world *w);
 /** Return true if the node is quorate, or withholds the vote only until it has fenced a lost node. */
 bool sim_has_turn(const struct sim_node *n);
+/** Return true if the run has had one network fault and nothing else, not even a false success. */
+bool sim_has_one_fault(const struct sim_world *w);
 /** Return true if the node's Pacemaker may run the services, because no node is left to fence. */
 bool sim_may_serve(const struct sim_world *w, const struct sim_node *n);
 /** Return true if the healing of the faults must wait, because their outcome is not known yet. */

@@ -82,63 +82,90 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 	return flags;
 }
 
-/* Report a Pacemaker that never fences, so that masters pass on their turn amid other faults. */
-static struct qd_fence_progress arbitrary_progress(const struct sim_world *w,
-						   const struct sim_node *n)
+/* Return what a probe finds. Each answers at once. */
+static uint32_t answer(const struct sim_world *w, const struct sim_node *n, enum qd_probe_kind kind)
 {
-	const uint64_t bits = hash(w, n->id, 4);
+	const struct sim_pacemaker *p = &n->pacemaker;
+	const uint32_t of_pacemaker = QD_EXT_ACTIVE | QD_EXT_SERVING | QD_EXT_TOP_PRIORITY;
+	const uint32_t all =
+		p->runs ? QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) | p->network
+			: findings(w, n);
 
-	return (struct qd_fence_progress){ .unfenced = n->d.params.nodes,
-					   .freezes = bits & 1,
-					   .has_failed = bits & 2,
-					   .limit_ms = (uint32_t)(bits / 4 % 3000) };
+	if (kind == QD_PROBE_PACEMAKER)
+		return all & of_pacemaker;
+	if (kind == QD_PROBE_NETWORK)
+		return all & ~(of_pacemaker | QD_EXT_CAN_FENCE);
+	return sim_reaches_device(w, n, n->d.probes.prober.task[kind].node) ? QD_EXT_CAN_FENCE : 0u;
+}
+
+static void prober_run(const struct sim_world *w, struct sim_node *n)
+{
+	struct qd_prober *prober = &n->d.probes.prober;
+	struct qd_prober_input in = { .now_ms = sim_local(n, w->now) / 1000 };
+
+	if (n->pacemaker.runs)
+		in.pacemaker = sim_pacemaker_facts(w, n);
+	qd_prober_tick(prober, &n->d.engine.state, &in);
+	for (enum qd_probe_kind kind = 0; kind < QD_PROBE_KINDS; kind++) {
+		const uint32_t flags = prober->task[kind].starts ? answer(w, n, kind) : 0;
+		struct qd_probe_finding finding = { .kind = kind,
+						    .flags = QD_EXT_NO_CARRIER,
+						    .now_ms = in.now_ms };
+
+		/* A missing carrier is a finding of its own, which comes first. */
+		if (flags & QD_EXT_NO_CARRIER)
+			(void)qd_prober_found(prober, &n->d.engine.state, finding);
+		finding.flags = flags & ~(uint32_t)QD_EXT_NO_CARRIER;
+		if (prober->task[kind].starts)
+			(void)qd_prober_found(prober, &n->d.engine.state, finding);
+		prober->task[kind].running = false;
+	}
+	if (prober->asks_fencer)
+		n->pacemaker.read_ms = in.now_ms;
+}
+
+/* Make up results, and a Pacemaker that never fences, so that masters pass on their turn. */
+static void results_invent(const struct sim_world *w, const struct sim_node *n,
+			   struct qd_probe *probe)
+{
+	const struct qd_state *s = &n->d.engine.state;
+	const uint64_t bits = hash(w, n->id, 4), dice = hash(w, n->id, s->self.heartbeat_seq);
+
+	probe->progress = (struct qd_fence_progress){ .unfenced = n->d.params.nodes,
+						      .freezes = bits & 1,
+						      .has_failed = bits & 2,
+						      .limit_ms = (uint32_t)(bits / 4 % 3000) };
+	probe->results = n->d.engine.probe.results;
+	if (probe->id != n->d.engine.probe.id)
+		probe->results = 0;
+	else if (!probe->results && hash(w, 0, 5) % 2) /* so that pairs wait for the network */
+		probe->results = QD_EXT_NO_CARRIER;
+	else if (dice % 8 == 0)
+		probe->results |= QD_EXT_PROBE_RESULTS & 1u << (dice / 8 % 11 + 14);
 }
 
 /* Safety must not depend on the probes, so half of the runs with random faults get arbitrary results
  * at arbitrary times. */
 void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 {
-	const struct qd_state *s = &n->d.engine.state;
-	const bool arbitrary =
-		w->setup.kind != SIM_SPLIT && w->setup.kind != SIM_KINDS && hash(w, 0, 3) % 2 == 0;
-	struct qd_probe probe = n->d.engine.probe;
+	const bool split = w->setup.kind == SIM_SPLIT;
+	const bool arbitrary = !split && w->setup.kind != SIM_KINDS && hash(w, 0, 3) % 2 == 0;
+	struct qd_probe probe;
 
-	if (!w->setup.probes)
-		return;
+	prober_run(w, n);
+	probe = n->d.probes.prober.found;
+	if (!n->pacemaker.runs && (!w->setup.probes || (split && !probes_are_in_time(w))))
+		probe.results = n->d.engine.probe.results; /* none, unless a scenario sets them */
+	else if (!n->pacemaker.runs && arbitrary && n->d.engine.state.partition.nodes)
+		results_invent(w, n, &probe);
+	qd_engine_probed(&n->d.engine, probe);
 
 	/* In a plain split, Pacemaker runs on every node, if only in standby, and wants no fencing. */
-	if (w->setup.kind == SIM_SPLIT)
+	if (split && w->setup.probes && !n->pacemaker.runs)
 		qd_engine_set_fencing(&n->d.engine,
 				      (struct qd_fencing_input){ .pacemaker = QD_PACEMAKER_FENCES,
-								 .startup = w->setup.startup });
-	if (!s->partition.nodes) {
-		n->d.engine.probe.progress = (struct qd_fence_progress){ 0 };
-		return;
-	}
-	if (probe.id != s->partition.probe_id)
-		probe = (struct qd_probe){ .id = s->partition.probe_id,
-					   .device_answered_id = probe.device_answered_id };
-	else if (!arbitrary)
-		probe.results = findings(w, n);
-	else if (!probe.results && hash(w, 0, 5) % 2) /* so that pairs wait for the network */
-		probe.results = QD_EXT_NO_CARRIER;
-	else if (hash(w, n->id, s->self.heartbeat_seq) % 8 == 0)
-		probe.results |= QD_EXT_PROBE_RESULTS &
-				 1u << (hash(w, n->id, s->self.heartbeat_seq) / 8 % 11 + 14);
-	if (arbitrary)
-		probe.progress = arbitrary_progress(w, n);
-	qd_engine_probed(&n->d.engine, probe);
-}
-
-/* The daemon asks the devices of several rivals in turn. Here, any of them answers at once. */
-void sim_device_probe_tick(const struct sim_world *w, struct sim_node *n)
-{
-	const struct qd_state *s = &n->d.engine.state;
-
-	for_each_node (id, s->outage.race.rivals) {
-		if (sim_reaches_device(w, n, id))
-			n->d.engine.probe.device_answered_id = s->outage.probe_id;
-	}
+								 .startup = w->setup.startup,
+								 .means = sim_means(n) });
 }
 
 /* Express the documented ranking as one number, independently of the code under test. */

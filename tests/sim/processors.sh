@@ -47,8 +47,9 @@ for processor in ${PROCESSORS:-s390x}; do
 		{ skip "$processor" "needs gcc-${gcc[$processor]}, its libc and qemu-user"; continue; }
 	[ -e "$at/debian/usr" ] || libraries "$processor" "$at/debian" ||
 		{ sed 's/^/# /' "$at/debian/apt.log"; skip "$processor" "its libraries cannot be fetched"; continue; }
-	make -s -j "$(nproc)" B="$at" CC="${gcc[$processor]}-gcc" AR="${gcc[$processor]}-ar" libs=-lz CFLAGS=-O1 \
-		CPPFLAGS="-isystem $at/debian/usr/include/${gcc[$processor]}" \
+	# The linker discards the unused functions, which would need further libraries.
+	make -s -j "$(nproc)" B="$at" CC="${gcc[$processor]}-gcc" AR="${gcc[$processor]}-ar" libs="-Wl,--gc-sections -lz" \
+		CFLAGS="-O1 -ffunction-sections" CPPFLAGS="-isystem $at/debian/usr/include/${gcc[$processor]}" \
 		LDFLAGS="-L$at/debian/usr/lib/${gcc[$processor]}" "$at/tests/sim" "${programs[@]/#/$at/}" > "$at/make.log" 2>&1 ||
 		{ tail -n 20 "$at/make.log" | sed 's/^/# /'; not_ok "$processor: build"; continue; }
 	check "$processor: format, engine and protocol pass their unit tests" unit_tests_pass "$processor"

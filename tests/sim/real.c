@@ -4,11 +4,13 @@
  * Two to five nodes run Pacemaker. Half of the clusters have the settings that "qdisk-tool add-disk"
  * writes. A quarter have the cluster.conf of qdisk-setup(7), and a quarter have that file with the explicit
  * timings that users bring from CMAN. The production code derives all parameters. */
+#include "qd_score.h"
 #include "sim.h"
 
 /* ---- The cluster ---- */
 
-enum style { ADD_DISK, GUIDE, CLASSIC };
+/* Only scenarios use the README's cluster.conf. It is the guide's, except that an unfit node reboots. */
+enum style { ADD_DISK, GUIDE, CLASSIC, README };
 
 static enum style style_of(bool has_cluster_conf, uint64_t seed)
 {
@@ -34,7 +36,7 @@ static void config_write(struct qd_config *c, uint32_t nodes, enum style style)
 	c->tko = classic ? 10 : QD_UNSET;
 	c->fence_delay_ms = QD_UNSET;
 	c->votes = cluster_conf ? nodes - 1 : QD_UNSET;
-	c->reboot = cluster_conf ? 0 : QD_UNSET;
+	c->reboot = cluster_conf && style != README ? 0 : QD_UNSET;
 	c->heuristic_count = cluster_conf;
 	c->heuristic[0] = (struct qd_heuristic){ .program = "qdisk-ping",
 						 .score = 1,
@@ -48,7 +50,7 @@ static uint32_t token_ms_of(uint32_t nodes, enum style style)
 {
 	if (style == ADD_DISK)
 		return 3000 + 650 * (nodes - 2);
-	return style == GUIDE ? 10000 : 21000;
+	return style == CLASSIC ? 21000 : 10000;
 }
 
 static struct qd_params params_of(uint32_t nodes, enum style style, uint32_t id)
@@ -81,6 +83,27 @@ static struct qd_params params_of(uint32_t nodes, enum style style, uint32_t id)
 	return p;
 }
 
+void sim_readme_configure(struct sim_world *w, struct sim_node *n, struct qd_score *ret_score)
+{
+	static struct qd_config c; /* too large for the stack */
+
+	n->want = n->want_first = n->d.params = params_of(w->setup.nodes, README, n->id);
+	config_write(&c, w->setup.nodes, README);
+	qd_score_init(ret_score, &c, &n->want, 0);
+}
+
+struct sim_setup sim_readme_setup(uint32_t nodes)
+{
+	const struct qd_params p = params_of(nodes, README, 1);
+	struct sim_setup s = sim_stage_default_times(nodes);
+
+	s.timings = p.timings;
+	s.token_ms = p.token_ms;
+	s.consensus_ms = p.consensus_ms;
+	s.heuristics = s.reboot = true;
+	return s;
+}
+
 /* Choose the fence devices, and what else shares corosync's network. */
 static void hardware_draw(struct sim_setup *s, struct sim_rng *rng)
 {
@@ -107,8 +130,8 @@ static void rooms_draw(struct sim_setup *s, struct sim_rng *rng)
 	s->disk_in_group_0 = sim_rng_chance(rng, 700);
 }
 
-/* Some clusters have a device that switches the wrong machine or answers too early, or a Pacemaker that
- * forgets a lost node. Some larger ones have the policy "freeze", which every pair has. */
+/* Some clusters have a device that switches or reports the wrong machine or answers too early, or a
+ * Pacemaker that forgets a lost node. Some larger ones have the policy "freeze", which every pair has. */
 static void mistakes_draw(struct sim_setup *s, struct sim_rng *rng)
 {
 	if (sim_rng_chance(rng, 100))
@@ -116,6 +139,20 @@ static void mistakes_draw(struct sim_setup *s, struct sim_rng *rng)
 	s->devices_answer_early = sim_rng_chance(rng, 50);
 	s->pacemaker_forgets = sim_rng_chance(rng, 200);
 	s->freezes = sim_rng_chance(rng, 300) || s->nodes == 2;
+
+	/* These leave the random numbers to the rest of the run. */
+	s->death_proofs = s->seed % 5 != 0;
+	s->devices_unlisted = s->seed % 7 == 0;
+	s->devices_say_off = s->seed % 3 == 0 ? s->wrong_plugs : 0;
+}
+
+/* Virtual machines boot within seconds, and their agents return long after the power has been cut. */
+static void relapses_enable(struct sim_setup *s)
+{
+	s->relapses = true;
+	s->devices_act_last = false;
+	s->boot_min_ms = 2000;
+	s->boot_max_ms = 15000;
 }
 
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
@@ -152,6 +189,8 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 	if (sim_rng_chance(rng, 150))
 		rooms_draw(&s, rng);
 	mistakes_draw(&s, rng);
+	if (sim_rng_chance(rng, 60))
+		relapses_enable(&s);
 	return s;
 }
 
@@ -166,6 +205,7 @@ void sim_real_begin(struct sim_world *w)
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		w->node[i].want = params_of(w->setup.nodes, style, w->node[i].id);
+		w->node[i].want.death_proofs = w->setup.death_proofs;
 		if (heeds && w->setup.fence_max_ms > w->node[i].want.fence_delay_ms)
 			w->node[i].want.fence_delay_ms = advised_ms;
 		w->node[i].pacemaker =
@@ -213,9 +253,32 @@ static const enum sim_fault other_faults[] = {
 	SIM_F_SCORE,
 };
 
+static const enum sim_fault relapse_faults[] = {
+	SIM_F_NODE_DIES,     SIM_F_NODE_DIES,	  SIM_F_NODE_DIES,
+	SIM_F_DAEMON_KILLED, SIM_F_DAEMON_PAUSED, SIM_F_TWO_WAY_SPLIT,
+	SIM_F_MERGE,	     SIM_F_DISK_HANGS,	  SIM_F_OUTAGE,
+};
+
 #define ONE_OF(faults) ((faults)[sim_plan_random(w, 0, sizeof(faults) / sizeof((faults)[0]) - 1)])
 
-/* Half of the runs have one network fault and nothing else. In the others, faults mostly follow each
+/* In some runs, qdiskd starts so late after a boot that the node first rejoins without it. */
+static void relapses_plan(struct sim_world *w)
+{
+	const uint64_t gap_ms = w->setup.token_ms + w->setup.consensus_ms + w->setup.fence_max_ms +
+				w->setup.boot_max_ms;
+
+	w->node[w->setup.seed % w->setup.nodes].daemon_is_late = sim_rng_chance(&w->plan, 400);
+	w->heal_at = w->now;
+	w->fault_count = (uint32_t)sim_plan_random(w, 3, 6);
+	for (uint32_t i = 0; i < w->fault_count; i++) {
+		w->fault[i] = (struct sim_planned){ .at = w->heal_at,
+						    .fault = ONE_OF(relapse_faults),
+						    .stream = i };
+		w->heal_at += sim_plan_random(w, 0, 1000 * gap_ms);
+	}
+}
+
+/* Half of the other runs have one network fault and nothing else. In the others, faults mostly follow each
  * other while corosync or a fence device is still at work. Some runs leave time for machines to boot. */
 void sim_real_draw_faults(struct sim_world *w)
 {
@@ -225,6 +288,10 @@ void sim_real_draw_faults(struct sim_world *w)
 		      : w->setup.token_ms + w->setup.consensus_ms + w->setup.fence_max_ms;
 	uint64_t at = w->now;
 
+	if (w->setup.relapses) {
+		relapses_plan(w);
+		return;
+	}
 	w->goal.single_fault = single;
 	w->fault_count = single ? 1 : (uint32_t)sim_plan_random(w, 1, 4);
 	for (uint32_t i = 0; i < w->fault_count; i++) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Where Pacemaker runs the services, and the property service-runs-once of qdisk-proof(7).
+/* Where Pacemaker runs the services, and the property service-runs-once of doc/proof.txt.
  *
  * Each partition goes by its own knowledge, which a fence device or Pacemaker's memory can falsify. Under
  * "stop", services end as soon as Pacemaker learns that it has lost quorum. A crash of corosync ends
@@ -11,18 +11,30 @@ static bool stops_services(const struct sim_node *n)
 	return !n->pacemaker.freezes && n->co.up && !n->frozen && !n->co.reported_quorate;
 }
 
-/* Return true if the disk could not show that `host` is running, at some time since it left `n`. */
-static bool lacks_witness(const struct sim_node *n, const struct sim_node *host)
+/* Return true if the disk could not show `n` that `host` has outlived the last success of its device. */
+static bool lacks_witness(const struct sim_world *w, const struct sim_node *n,
+			  const struct sim_node *host)
 {
-	const uint64_t since = n->pacemaker.target[host->id].member_at;
+	if (!host->undead)
+		return false;
 
-	return host->standing.diskless_at >= since || n->standing.diskless_at >= since;
+	/* Two missed heartbeats are all that the vote waits for. */
+	if (w->now - host->heartbeat_end > sim_cycles(w, 2))
+		return true;
+	return host->standing.diskless_at >= host->lied_about_at ||
+	       n->standing.diskless_at >= host->lied_about_at;
+}
+
+static bool is_diskless_majority(const struct sim_world *w, const struct sim_node *n)
+{
+	return w->setup.nodes > 2 && n->cast_in_outage_mode;
 }
 
 static void start_check(struct sim_world *w, const struct sim_node *n, const struct sim_node *host)
 {
-	const sim_exceptions exceptions = EXCEPTION(no_witness, lacks_witness(n, host)) |
-					  EXCEPTION(stop_policy, !n->pacemaker.freezes);
+	const sim_exceptions exceptions = EXCEPTION(no_witness, lacks_witness(w, n, host)) |
+					  EXCEPTION(stop_policy, !n->pacemaker.freezes) |
+					  EXCEPTION(diskless_majority, is_diskless_majority(w, n));
 
 	/* Only a device that has lied, or a Pacemaker that has forgotten, can excuse anything. */
 	sim_fail_unless(w, host->undead || host->forgotten ? exceptions : 0, "service-runs-once",

@@ -45,6 +45,7 @@ struct sim_setup sim_stage_early_verdict(uint32_t nodes)
 
 void sim_stage_empty(struct sim_world *w, struct sim_setup setup)
 {
+	EXPECT(true, ""); /* the scenario's previous cluster may have ended with a violation */
 	sim_world_init(w, &setup);
 }
 

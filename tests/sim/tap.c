@@ -96,11 +96,25 @@ void sim_scenario_fail(const char *reason)
 	longjmp(scenario_end, 1);
 }
 
+void sim_expect_violation(struct sim_world *w, const char *name)
+{
+	if (!w->check.failed)
+		sim_scenario_fail("nothing is reported");
+	if (strcmp(w->check.name, name) != 0)
+		sim_scenario_fail(w->check.text);
+	w->check.failed = false;
+}
+
 const char *sim_scenario_run(struct sim_world *w, const struct sim_scenario *scenario)
 {
 	scenario_failure = NULL;
-	if (setjmp(scenario_end) == 0)
+	w->check.failed = false;
+	if (setjmp(scenario_end) == 0) {
 		scenario->run(w);
+
+		/* A violation may have followed the scenario's last expectation. */
+		EXPECT(true, "");
+	}
 	return scenario_failure;
 }
 

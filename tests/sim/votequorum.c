@@ -171,7 +171,7 @@ void sim_vote_resume(struct sim_world *w, struct sim_node *n)
 
 /* Return true if this message is a cast from an older membership, and the daemon that would have
  * killed corosync because of it was killed or paused first. This breaks the assumption
- * stalled-node-is-fenced of qdisk-proof(7). A daemon that has exited by itself is no excuse. */
+ * stalled-node-is-fenced of doc/proof.txt. A daemon that has exited by itself is no excuse. */
 static bool is_abandoned_cast(const struct sim_node *n, uint8_t flags)
 {
 	if (!(flags & INFO_CAST) || n->co.syncing || qd_ring_id_equal(n->co.cast_ring, n->co.ring))

@@ -5,7 +5,7 @@
  * The caller (qdiskd/tools/tool/cmd_check.c) gathers the inputs; the functions in this header only
  * evaluate them and perform no I/O. The report begins with the findings of qd_params_resolve(),
  * followed by common mistakes of administrators, each with a remedy. Every finding has a stable
- * name, which is listed in qdisk-tool(8), "CHECK".
+ * name, which is listed in qdisk-status(5), "FINDINGS".
  */
 #ifndef QD_CHECK_CONFIG_CHECK_H
 #define QD_CHECK_CONFIG_CHECK_H

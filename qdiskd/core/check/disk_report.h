@@ -4,7 +4,7 @@
  *
  * qdiskd/tools/tool/cmd_test_disk.c takes the measurements for 'qdisk-tool test-disk'. The
  * functions in this header perform no I/O; they turn the measurements into findings, each with a
- * remedy. qdisk-tool(8), "DISK TEST", lists the names of the findings.
+ * remedy. qdisk-status(5), "FINDINGS", lists the names of the findings.
  */
 #ifndef QD_CHECK_DISK_REPORT_H
 #define QD_CHECK_DISK_REPORT_H

@@ -5,14 +5,15 @@
  * A storage target may acknowledge an ordinary write from a volatile cache and lose it later. The
  * slot then reverts to an earlier block. That is harmless only if the earlier block differs from
  * the lost one in nothing but the heartbeat, and if every peer has seen a recent heartbeat. Every
- * other write is made durable. See the assumption atomic-sector-io in qdisk-proof(7),
- * "ASSUMPTIONS".
+ * other write is made durable. See the assumption atomic-sector-io in doc/proof.txt,
+ * "Assumptions".
  */
 #include <string.h>
 
 #include "internal.h"
 
-/* The comparisons below must name every member except the heartbeat counter and the wall clock. */
+/* The comparisons below must name every member except the heartbeat counter, the wall clock and
+ * corosync_gone_ms. That time grows in every block, and an older value only delays a proof of death. */
 #ifdef __LP64__
 static_assert(sizeof(struct qd_status_ext) == 216, "compare the new member in ext_unchanged()");
 static_assert(offsetof(struct qd_block, ext) == 80, "compare the new member in block_unchanged()");

@@ -85,8 +85,14 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 	case QD_ACT_KILL_PEER_COROSYNC:
 		p->kill_peer_corosync(p->ctx, a->node);
 		break;
+	case QD_ACT_ASK_POWER:
+		p->ask_power(p->ctx, a->node);
+		break;
+	case QD_ACT_END_WAIT:
+		p->end_wait(p->ctx, a->end_wait.ring, a->end_wait.live);
+		break;
 	case QD_ACT_FENCE:
-		p->fence(p->ctx, a->node, a->incarnation);
+		p->fence(p->ctx, a->node, a->fence);
 		break;
 	case QD_ACT_PET:
 		p->pet(p->ctx);
@@ -387,39 +393,39 @@ void qd_engine_corosync_changed(struct qd_engine *e)
 	engine_run_immediate(e, now_ms);
 }
 
-void qd_engine_fenced(struct qd_engine *e, uint32_t node_id, uint64_t incarnation,
-		      enum qd_fence_result result, bool first_hand)
+void qd_engine_fence_event(struct qd_engine *e, struct qd_fence_event event)
 {
 	struct qd_input in;
 
-	engine_input(e, QD_INPUT_FENCE_RESULT, &in);
-	in.fenced_node = node_id;
-	in.fenced_incarnation = incarnation;
-	in.fenced = result;
-	in.first_hand = first_hand;
-	engine_step(e, &in);
-}
-
-void qd_engine_confirmed(struct qd_engine *e, uint32_t node_id, uint64_t incarnation)
-{
-	struct qd_input in;
-
-	engine_input(e, QD_INPUT_FENCE_RESULT, &in);
-	in.fenced_node = node_id;
-	in.fenced_incarnation = incarnation;
-	in.fenced = QD_FENCE_SUCCESS;
-	in.first_hand = in.confirmed = true;
+	engine_input(e, QD_INPUT_FENCE_EVENT, &in);
+	in.fence = event;
 	engine_step(e, &in);
 }
 
 void qd_engine_heard(struct qd_engine *e, const struct qd_fence_news *news)
 {
+	uint64_t now_ms, wall_s;
+
+	if (e->ended)
+		return;
 	qd_hear_of_fencing(&e->state, news);
+	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
+	e->state.wake_ms = now_ms;
+	engine_arm(e, now_ms);
 }
 
 void qd_engine_distrust(struct qd_engine *e, uint32_t node_id, bool distrusted)
 {
 	qd_distrust(&e->state, node_id, distrusted);
+}
+
+void qd_engine_power_reported(struct qd_engine *e, struct qd_power_report report)
+{
+	struct qd_input in;
+
+	engine_input(e, QD_INPUT_POWER, &in);
+	in.power = report;
+	engine_step(e, &in);
 }
 
 void qd_engine_probed(struct qd_engine *e, struct qd_probe probe)
@@ -432,13 +438,13 @@ void qd_engine_set_fencing(struct qd_engine *e, struct qd_fencing_input fencing)
 	e->fencing = fencing;
 }
 
-void qd_engine_fence(struct qd_engine *e, uint32_t node_id)
+enum qd_fence_status qd_engine_fence_request(struct qd_engine *e, uint32_t node_id,
+					     uint64_t requested_ms)
 {
-	struct qd_input in;
+	uint64_t now_ms, wall_s;
 
-	engine_input(e, QD_INPUT_FENCE_REQUEST, &in);
-	in.fenced_node = node_id;
-	engine_step(e, &in);
+	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
+	return qd_fence_request(&e->state, node_id, requested_ms, now_ms);
 }
 
 void qd_engine_maintenance(struct qd_engine *e, uint32_t seconds)
@@ -512,6 +518,11 @@ void qd_engine_set_memory(struct qd_engine *e, _Atomic uint64_t *guard, _Atomic 
 	e->guard_memory = guard;
 	e->startup_memory = startup;
 	qd_recall(&e->state, (struct qd_memory){ .guard = *guard, .startup = *startup });
+}
+
+void qd_engine_set_diskless_start(struct qd_engine *e)
+{
+	qd_guard_set_diskless_start(&e->state.guard);
 }
 
 void qd_engine_set_past_ring(struct qd_engine *e, struct qd_ring_id ring)

@@ -8,7 +8,7 @@
  *
  * A bad sector in the unused part of the disk must not stop the cluster. If long reads keep failing
  * while short ones succeed, a short read is therefore passed off as a complete one. See
- * qdisk-proof(7), atomic-sector-io.
+ * doc/proof.txt, atomic-sector-io.
  */
 #include "internal.h"
 

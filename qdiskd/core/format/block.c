@@ -77,6 +77,7 @@ uint32_t qd_incarnation_tag(uint64_t incarnation)
 	FIELD(mask, view)                \
 	FIELD(mask, notices)             \
 	FIELD(be32, flags)               \
+	FIELD(be32, corosync_gone_ms)    \
 	FIELD(be32, releases)            \
 	FIELD(be32, fence_victim)        \
 	FIELD(be32, fence_result)        \

@@ -60,7 +60,7 @@ static inline void qd_put_mask(uint8_t (*p)[8], qd_mask v)
  * which decodes them. `list` is a macro that applies its argument to each pair (encoding, field).
  */
 #define QD_PUT_FIELD(type, field) qd_put_##type(&d->field, x->field);
-#define QD_GET_FIELD(type, field) x->field = (__typeof__(x->field))qd_get_##type(d->field);
+#define QD_GET_FIELD(type, field) x->field = (typeof(x->field))qd_get_##type(d->field);
 #define QD_FIELDS(name, disk, host, list)                     \
 	static inline void name##_put(disk *d, const host *x) \
 	{                                                     \

@@ -211,6 +211,8 @@ bool qd_history_has_self_fence(const uint8_t *bytes)
 {
 	struct qd_history_record r;
 
+	if (qd_history_version(bytes) != QD_HISTORY_VERSION)
+		return false;
 	for (uint32_t i = 0; i < QD_HISTORY_RECENT; i++) {
 		const uint8_t *record = recent_at(bytes, i);
 

@@ -21,7 +21,7 @@ bool qd_notice_encode(const struct qd_eviction_notice *notice, void *slot)
 
 	assert(qd_bit(notice->victim) != 0);
 	memcpy(d.incarnation, &notice->incarnation, sizeof(d.incarnation));
-	qd_put_be64(&d.fenced_seq, notice->fenced_seq);
+	qd_put_be64(&d.fenced_seq, notice->fenced ? notice->fenced_seq : notice->cut_off);
 	qd_put_be64(&d.wall_s, notice->wall_s);
 	qd_put_be32(&d.crc, notice_crc(&d));
 	at = (uint8_t *)slot + qd_notice_offset(notice->victim);
@@ -46,7 +46,8 @@ struct qd_eviction_notice qd_notice_decode(const void *slot, uint32_t victim)
 	notice.wall_s = qd_get_be64(d.wall_s);
 	notice.fenced = d.fenced == 1;
 	notice.reported_fenced = d.reported_fenced == 1;
-	notice.fenced_seq = qd_get_be64(d.fenced_seq);
+	notice.fenced_seq = notice.fenced ? qd_get_be64(d.fenced_seq) : 0;
+	notice.cut_off = !notice.fenced && qd_get_be64(d.fenced_seq) == 1;
 	return notice;
 }
 
@@ -64,6 +65,7 @@ static void notice_apply(struct qd_eviction_notice notice, struct qd_slot *slot)
 	if (!slot->eviction.victim || notice.fenced)
 		slot->eviction = notice;
 	slot->eviction.reported_fenced |= notice.reported_fenced;
+	slot->eviction.cut_off |= notice.cut_off;
 }
 
 /* A corrupt slot shows no incarnation, so attach the most recent notice, whichever it names. */

@@ -7,13 +7,13 @@
  * the third node would find no marks and take the disk's votes. Each block therefore advertises its
  * node's quorum, and no node votes while the nodes outside its partition could reach a quorum that
  * one of them advertises. With identical configurations this never blocks a partition that could be
- * quorate. See qdisk-protocol(7), "Quorum mismatch".
+ * quorate. See doc/protocol.txt, "Quorum mismatch".
  *
  * Restart of corosync. The other nodes keep counting the previous corosync process as a member
  * until they form a new membership. If the network fails in that period, the node is counted on
  * both sides, and the old view may be quorate by its nodes alone. For vote_expiry_wait after a
  * restart, a node therefore sets QD_EXT_COROSYNC_RESTARTED, and a partition that needs such nodes
- * for its quorum waits. See qdisk-protocol(7), "Restarted corosync". */
+ * for its quorum waits. See doc/protocol.txt, "Restarted corosync". */
 #include "internal.h"
 
 /* ---- The quorum ---- */

@@ -7,7 +7,8 @@
 #define ALL_NODES UINT64_MAX
 
 /* The flags that only the guard sets. */
-#define GUARD_FLAGS ((uint32_t)(QD_EXT_VOTING | QD_EXT_COROSYNC_RESTARTED | QD_EXT_IN_USE))
+#define GUARD_FLAGS \
+	((uint32_t)(QD_EXT_VOTING | QD_EXT_COROSYNC_RESTARTED | QD_EXT_IN_USE | QD_EXT_DOUBTS))
 
 /* ---- Startup ---- */
 
@@ -18,6 +19,7 @@ void qd_guard_init(struct qd_guard *g, const struct qd_params *p, uint64_t now_m
 	g->slot.mark_until_ms = now_ms + qd_vote_lifetime_ms(p);
 	g->wake_ms = UINT64_MAX;
 	guard_outage_init(g, p);
+	guard_consent_init(g, p);
 }
 
 void qd_guard_set_past_ring(struct qd_guard *g, struct qd_ring_id ring)
@@ -34,7 +36,7 @@ static bool may_have_voted_unmarked(const struct qd_guard *g, const struct qd_st
 
 /* Take over the previous daemon's mark, quorum and ring ID, because corosync may still count that
  * daemon's vote. */
-static void slot_inherit(struct qd_guard *g, const struct qd_slot *own)
+static void slot_inherit(struct qd_guard *g, const struct qd_params *p, const struct qd_slot *own)
 {
 	const struct qd_status_ext *ext = &own->block.ext;
 
@@ -44,7 +46,7 @@ static void slot_inherit(struct qd_guard *g, const struct qd_slot *own)
 	 * unused. An unused slot proves nothing because the daemon may have used another disk. */
 	if (own->result != QD_SLOT_OK || !own->block.has_ext || !own->block.incarnation)
 		return;
-	if (!may_have_voted_unmarked(g, ext)) {
+	if (!may_have_voted_unmarked(g, ext) && !guard_may_have_voted_by_consent(g, p, own)) {
 		g->counted.any = g->counted.any && (ext->flags & QD_EXT_VOTING);
 		g->counted.common = g->counted.any ? ext->view : 0;
 	}
@@ -80,6 +82,12 @@ static void mark_stamp(const struct qd_guard *g, bool wanted, struct qd_status_e
 		    (wanted ? g->cs.members : ALL_NODES);
 }
 
+/* Return by how much the mark's deadline follows the end of vote_lifetime. */
+static uint64_t mark_margin_ms(const struct qd_params *p)
+{
+	return (uint64_t)p->timings.interval_ms * 3 / 2;
+}
+
 /* Remember the block, and the deadlines that follow from it.
  *
  * A peer waits for vote_lifetime and two intervals after it has first seen the block, and for the
@@ -97,8 +105,16 @@ static void write_remember(struct qd_guard *g, const struct qd_params *p, const 
 	g->write.view = b->ext.view;
 	g->write.quorum = b->ext.quorum;
 	g->write.completed = false;
+	g->write.submitted_ms = now_ms;
 	g->write.grant_until_ms = from_ms + qd_heartbeat_timeout_ms(&p->timings) + interval_ms;
-	g->write.mark_until_ms = from_ms + qd_vote_lifetime_ms(p) + interval_ms * 3 / 2;
+	g->write.mark_until_ms = from_ms + qd_vote_lifetime_ms(p) + mark_margin_ms(p);
+}
+
+uint64_t guard_granted_mark_ms(const struct qd_guard *g, const struct qd_params *p)
+{
+	const uint64_t grant_ms = qd_heartbeat_timeout_ms(&p->timings) + p->timings.interval_ms;
+
+	return g->grant.until_ms + qd_vote_lifetime_ms(p) + mark_margin_ms(p) - grant_ms;
 }
 
 void qd_guard_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_block *b,
@@ -120,6 +136,7 @@ void qd_guard_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_blo
 	ext->interval_ms = p->timings.interval_ms;
 	ext->vote_lifetime_ms = (uint32_t)qd_vote_lifetime_ms(p);
 	guard_outage_stamp(g, p, b);
+	guard_consent_stamp(g, p, ext);
 	write_remember(g, p, b, now_ms);
 
 	/* The block may reach the disk at once, even if its write fails or hangs. Whatever it takes
@@ -132,7 +149,19 @@ void qd_guard_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_blo
 void qd_guard_observe_write(struct qd_guard *g)
 {
 	g->write.completed = true;
+	g->consent.has_written = true;
 	g->slot.recorded_quorum = g->write.quorum;
+}
+
+void qd_guard_observe_pause(struct qd_guard *g, const struct qd_params *p, uint64_t since_ms,
+			    uint64_t now_ms)
+{
+	const uint64_t until_ms = g->slot.mark_until_ms;
+
+	/* After a shorter pause, a peer that has kept running may rely on the deadline. */
+	if (since_ms < until_ms && now_ms + mark_margin_ms(p) >= until_ms)
+		g->slot.mark_until_ms = max_of(until_ms, now_ms + qd_guard_respite_ms(p));
+	guard_marks_prolong(g, p, now_ms);
 }
 
 /* ---- Check ---- */
@@ -204,12 +233,16 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 	const bool own_is_valid = own->result == QD_SLOT_OK && own->block.has_ext;
 
 	if (!g->slot.inherited)
-		slot_inherit(g, own);
+		slot_inherit(g, p, own);
 	if (disk_slots)
 		g->disk_slots = disk_slots;
 	guard_marks_keep(g, p);
-	for_each_node (id, (p->nodes | disk_slots) & ~qd_bit(p->node_id))
-		guard_peer_read(&g->peer[id - 1], &slots[id - 1], start_ms, now_ms);
+	for_each_node (id, (p->nodes | disk_slots) & ~qd_bit(p->node_id)) {
+		const bool is_heartbeat =
+			guard_peer_read(&g->peer[id - 1], &slots[id - 1], start_ms, now_ms);
+
+		guard_doubt_observe_slot(g, id, is_heartbeat);
+	}
 
 	/* Peers may have ignored the mark since the grant ended, so only a new check counts. */
 	if (now_ms >= g->grant.until_ms)
@@ -218,6 +251,7 @@ void qd_guard_observe_read(struct qd_guard *g, const struct qd_params *p,
 	if (own_is_valid)
 		own_slot_read(g, p, &own->block, now_ms);
 	guard_outage_observe_read(g, p, own, own_is_valid && is_last_write(g, &own->block));
+	guard_doubt_observe_read(g, p, slots);
 	if (!disk_slots)
 		g->grant.checked = false;
 	guard_disk_use_update(g, p);

@@ -27,17 +27,35 @@ static inline void grant_revoke(struct qd_guard *g)
 	g->grant.checked = g->grant.given = g->grant.alone = false;
 }
 
+/* ---- qdiskd/core/guard/grant.c ---- */
+
+/** Return the mark's deadline that follows from the block on which the present grant rests. */
+uint64_t guard_granted_mark_ms(const struct qd_guard *g, const struct qd_params *p);
+
 /* ---- qdiskd/core/guard/peers.c ---- */
 
-/** Update a peer from its slot, after a successful read that began at `start_ms`. */
-void guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uint64_t start_ms,
+/**
+ * Update a peer from its slot, after a successful read that began at `start_ms`.
+ *
+ * @return true if the slot has a newer block of the incarnation that was read last
+ */
+bool guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uint64_t start_ms,
 		     uint64_t now_ms);
+
+/**
+ * Return false if the slot shows that the peer runs CMAN, or has never written to a disk that provides no
+ * vote yet. Otherwise it may have been started without the disk.
+ */
+bool guard_peer_may_run_qdiskd(const struct qd_guard *g, uint32_t id);
 
 /** Return true if, as of the last read, the peer's corosync may be counting the vote. */
 bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint32_t id);
 
 /** Determine which marks do not expire in a read. Call this before the peers are updated from it. */
 void guard_marks_keep(struct qd_guard *g, const struct qd_params *p);
+
+/** After a pause, let no mark that has yet to expire do so within the respite of its node. */
+void guard_marks_prolong(struct qd_guard *g, const struct qd_params *p, uint64_t now_ms);
 
 /** Determine whether the cluster uses this disk, from the peers as they were last read. */
 void guard_disk_use_update(struct qd_guard *g, const struct qd_params *p);
@@ -62,6 +80,37 @@ void guard_outage_observe_read(struct qd_guard *g, const struct qd_params *p,
 
 /** Complete the flag QD_EXT_OUTAGE_MODE and the release in a block that is about to be written. */
 void guard_outage_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_block *b);
+
+/* ---- qdiskd/core/guard/consent.c ---- */
+
+/** Initialize the doubts in a guard that is all zero. */
+void guard_consent_init(struct qd_guard *g, const struct qd_params *p);
+
+/** Become ready by the consent in g->cs, or end a readiness whose consent no longer holds. */
+void guard_consent_observe_corosync(struct qd_guard *g, const struct qd_params *p);
+
+/** Set QD_EXT_DOUBTS in a block that is about to be written, if that is due. */
+void guard_consent_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_status_ext *ext);
+
+/** Return true if the previous daemon may have been ready by consent, although `own` lacks the flag. */
+bool guard_may_have_voted_by_consent(const struct qd_guard *g, const struct qd_params *p,
+				     const struct qd_slot *own);
+
+/** Count a read of the peer's slot toward the end of its doubt, with the result of guard_peer_read(). */
+void guard_doubt_observe_slot(struct qd_guard *g, uint32_t id, bool is_heartbeat);
+
+/**
+ * End the doubts if a current block shows that its writer doubted no slot. Such a read justifies no
+ * grant.
+ */
+void guard_doubt_observe_read(struct qd_guard *g, const struct qd_params *p,
+			      const struct qd_slot *slots);
+
+/** Stop doubting a peer's slot. */
+void guard_doubt_end(struct qd_guard *g, uint32_t id);
+
+/** Return the doubted peers that may be voting in a majority that contains no member. */
+qd_mask guard_doubt_blockers(const struct qd_guard *g, const struct qd_params *p);
 
 /* ---- qdiskd/core/guard/count.c ---- */
 

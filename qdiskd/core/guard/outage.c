@@ -30,7 +30,7 @@ static uint32_t pair_peer(const struct qd_params *p)
 
 /* ---- Who may vote ---- */
 
-/* Return true if this node's slot shows the flag QD_EXT_OUTAGE_MODE for the present list of nodes. */
+/* Return true if the peers know, for the present list of nodes, that this node may vote without the disk. */
 static bool is_ready(const struct qd_guard *g, const struct qd_params *p)
 {
 	return g->outage.allowed && g->outage.ready && g->outage.nodes == p->nodes;
@@ -52,9 +52,13 @@ bool qd_guard_outage_grant(const struct qd_guard *g, const struct qd_params *p)
 
 bool qd_guard_unrivaled(const struct qd_guard *g, const struct qd_params *p)
 {
-	if (p->watchdog || p->keeps_vote_deadline || !is_pair(p->nodes))
+	if (p->watchdog || p->keeps_vote_deadline || !qd_guard_outage_grant(g, p))
 		return false;
-	return g->cs.members == qd_bit(p->node_id) && qd_guard_outage_grant(g, p);
+	if (is_pair(p->nodes))
+		return g->cs.members == qd_bit(p->node_id);
+
+	/* Only a minority can be disjoint from such views, and the flag bars it. */
+	return g->counted.any && qd_is_majority(g->counted.common, p->nodes);
 }
 
 /* Return true if the peer may be voting as one of a pair, should it consider this node stopped. */
@@ -66,11 +70,8 @@ static bool may_vote_in_pair(const struct qd_guard *g, const struct qd_params *p
 		return true;
 
 	/* A peer that has started without the disk could not set the flag, so it is assumed to be
-	 * configured like this node, unless it runs CMAN. It may never have written to its slot, but that
-	 * matters only once the disk provides a vote. */
-	if (!g->outage.allowed || !is_pair(p->nodes))
-		return false;
-	return !peer->readable || peer->interval_ms || (!peer->incarnation && g->disk_in_use);
+	 * configured like this node. */
+	return g->outage.allowed && is_pair(p->nodes) && guard_peer_may_run_qdiskd(g, id);
 }
 
 /* Return true if the peer may be voting in a majority that contains no member. The peer's own list of
@@ -90,7 +91,7 @@ static bool may_vote_in_majority(const struct qd_guard *g, const struct qd_param
 
 qd_mask qd_guard_outage_blockers(const struct qd_guard *g, const struct qd_params *p)
 {
-	qd_mask blockers = 0;
+	qd_mask blockers = g->cs.connected ? guard_doubt_blockers(g, p) : 0;
 
 	for_each_node (id, g->cs.connected ? guard_peers(p) & ~g->cs.members : 0) {
 		const bool unreleased =
@@ -124,8 +125,10 @@ static void news_drop(struct qd_guard *g)
 void qd_guard_observe_stop(struct qd_guard *g, const struct qd_params *p, uint32_t id,
 			   uint64_t incarnation)
 {
-	if (g->peer[id - 1].incarnation == incarnation)
-		peer_has_stopped(g, p, id);
+	if (g->peer[id - 1].incarnation != incarnation)
+		return;
+	peer_has_stopped(g, p, id);
+	guard_doubt_end(g, id);
 }
 
 void qd_guard_forget_stop(struct qd_guard *g, uint32_t id)
@@ -218,7 +221,7 @@ void guard_outage_init(struct qd_guard *g, const struct qd_params *p)
 
 static void readiness_end(struct qd_guard *g)
 {
-	g->outage.ready = false;
+	g->outage.ready = g->consent.received = false;
 	news_drop(g);
 }
 
@@ -261,10 +264,17 @@ void guard_outage_observe_read(struct qd_guard *g, const struct qd_params *p,
 {
 	const uint32_t id = pair_peer(p);
 
-	if (own->result == QD_SLOT_OK && !(own->block.ext.flags & QD_EXT_OUTAGE_MODE))
-		readiness_end(g);
-	else if (is_last_write && g->outage.announced && g->outage.nodes == p->nodes)
+	/* A consent may have changed the list since the last block was submitted. */
+	const bool same_list = g->outage.nodes == p->nodes && own->block.ext.nodes == p->nodes;
+
+	if (own->result == QD_SLOT_OK && !(own->block.ext.flags & QD_EXT_OUTAGE_MODE)) {
+		/* The peers doubt the slot until it has the flag, so the return of the disk costs no vote. */
+		if (!g->consent.received)
+			readiness_end(g);
+	} else if (is_last_write && g->outage.announced && same_list) {
 		g->outage.ready = g->outage.ready || id || majority_is_unopposed(g, p);
+		g->consent.received = false;
+	}
 	for_each_node (other, g->write.incarnation ? guard_peers(p) : 0) {
 		if (g->peer[other - 1].releases == qd_incarnation_tag(g->write.incarnation))
 			g->outage.released |= qd_bit(other);

@@ -61,12 +61,13 @@ static void block_remember(struct qd_guard_peer *peer, const struct qd_block *b,
 	peer->ring = b->ext.ring;
 }
 
-void guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uint64_t start_ms,
+bool guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uint64_t start_ms,
 		     uint64_t now_ms)
 {
 	const bool valid = slot->result == QD_SLOT_OK;
 	const bool plain = valid && !slot->block.has_ext;
 	const bool was_unreadable = peer->read_ms && !peer->readable;
+	const uint64_t incarnation = peer->incarnation, heartbeat_seq = peer->heartbeat_seq;
 
 	peer->plain_reads = plain ? (uint8_t)min_of(peer->plain_reads + 1u, PLAIN_READS_NEEDED) : 0;
 	peer->readable = plain ? plain_block_is_complete(peer, &slot->block) : valid;
@@ -77,6 +78,14 @@ void guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uin
 		peer->digest = slot->digest;
 		peer->digest_since_ms = now_ms;
 	}
+	return peer->incarnation == incarnation && peer->heartbeat_seq > heartbeat_seq;
+}
+
+bool guard_peer_may_run_qdiskd(const struct qd_guard *g, uint32_t id)
+{
+	const struct qd_guard_peer *peer = &g->peer[id - 1];
+
+	return !peer->readable || peer->interval_ms || (!peer->incarnation && g->disk_in_use);
 }
 
 /* ---- Marks and their expiry ---- */
@@ -103,7 +112,8 @@ uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *g, const struct qd_param
 	return qd_with_drift_ms(&p->timings, lifetime_ms) + 2 * interval_ms;
 }
 
-uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
+/* Return when the peer's mark expires if this node is not paused. */
+static uint64_t regular_expiry_ms(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
 {
 	const struct qd_guard_peer *peer = &g->peer[id - 1];
 	const uint64_t lease_ms = qd_with_drift_ms(&p->timings, p->lease_ms);
@@ -114,6 +124,11 @@ uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *g, const struct qd_param
 		return peer->digest_since_ms + qd_guard_expiry_wait_ms(g, p, 0) + lease_ms;
 	return peer->changed_ms + qd_guard_expiry_wait_ms(g, p, id) +
 	       (peer->flags & QD_EXT_SURVIVOR_LEASE ? lease_ms : 0);
+}
+
+uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
+{
+	return max_of(regular_expiry_ms(g, p, id), g->peer[id - 1].respite_until_ms);
 }
 
 bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint32_t id)
@@ -129,6 +144,18 @@ bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint
 
 	/* Only a read that began after the expiry proves that the mark was not renewed. */
 	return peer->read_ms < qd_guard_mark_expiry_ms(g, p, id);
+}
+
+/* The owner's respite is half of its device_timeout, which is a part of its vote_lifetime. */
+void guard_marks_prolong(struct qd_guard *g, const struct qd_params *p, uint64_t now_ms)
+{
+	const qd_mask others = (p->nodes | g->disk_slots) & ~qd_bit(p->node_id);
+
+	for_each_node (id, others) {
+		if (guard_peer_marked(g, p, id))
+			g->peer[id - 1].respite_until_ms =
+				now_ms + qd_guard_expiry_wait_ms(g, p, id) / 2;
+	}
 }
 
 void qd_guard_keep_marks(struct qd_guard *g, qd_mask nodes)
@@ -180,7 +207,7 @@ qd_mask qd_guard_conflicting_nodes(const struct qd_guard *g, const struct qd_par
 /* A node that is moved to a new disk alone would find no marks there, while the other nodes keep
  * using the old disk. A disk therefore gives no vote until every configured node has written to it
  * or is known to be fenced. From then on the blocks carry QD_EXT_IN_USE, so adding a node later has
- * no effect. See qdisk-protocol(7), "Fresh disk". */
+ * no effect. See doc/protocol.txt, "Fresh disk". */
 void guard_disk_use_update(struct qd_guard *g, const struct qd_params *p)
 {
 	bool missing = false;

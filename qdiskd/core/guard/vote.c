@@ -87,6 +87,7 @@ void qd_guard_observe_corosync(struct qd_guard *g, const struct qd_params *p,
 	}
 	guard_outage_observe_corosync(g, p, cs);
 	g->cs = *cs;
+	guard_consent_observe_corosync(g, p);
 	if (!cs->syncing)
 		g->process.met |= cs->members;
 
@@ -127,14 +128,18 @@ static bool mark_expires_with_vote(struct qd_guard *g, const struct qd_params *p
 	const bool by_device =
 		cs->quorate && guard_votes(p, cs->view, /* unknown_votes */ 1) < cs->quorum;
 
-	if (!g->counted.any || !(by_device || cs->stalled || cs->cast_in_flight))
+	/* Corosync's state may be about to change. That does not matter to views that are quorate by
+	 * their nodes, such as the one of all nodes. */
+	const bool in_doubt = (cs->stalled || cs->cast_in_flight) &&
+			      (!cs->quorum || guard_needs_device(g, p, g->counted.common));
+
+	if (!g->counted.any || !(by_device || in_doubt))
 		return false;
 	return deadline_reached(g, g->slot.mark_until_ms, now_ms);
 }
 
-/* Return true if a cast from an older membership may make the current one quorate, which has no
- * grant. Corosync delivers that message after the sync phase, whatever this node answers. */
-static bool stale_cast_pending(const struct qd_guard *g, const struct qd_params *p)
+/* Corosync delivers that message after the sync phase, whatever this node answers. */
+bool qd_guard_stale_cast_pending(const struct qd_guard *g, const struct qd_params *p)
 {
 	if (answered(g) || !g->counted.any)
 		return false;
@@ -156,41 +161,17 @@ static bool sync_ends(struct qd_guard *g, const struct qd_params *p,
 		g, g->membership.since_ms + p->sync_timeout_ms - p->timings.interval_ms, now_ms);
 }
 
-/* Return true if a cast that a stalled corosync executed late is still in flight, and has not been
- * confirmed by a new cast. The next membership would receive it, perhaps after this daemon has
- * died. Delivery normally takes milliseconds, so two intervals are allowed for it. */
-static bool late_cast_lingers(struct qd_guard *g, const struct qd_params *p, bool casts,
-			      uint64_t now_ms)
-{
-	const uint64_t limit_ms = 2 * (uint64_t)p->timings.interval_ms;
-
-	/* A message that is sent during a sync phase is delivered in that phase. */
-	if (!g->cs.late_cast_in_flight || g->cs.syncing || g->cs.stalled) {
-		g->late_cast_since_ms = 0;
-		return false;
-	}
-	if (!g->late_cast_since_ms)
-		g->late_cast_since_ms = now_ms;
-	if (casts)
-		return false;
-	return deadline_reached(
-		g, max_of(g->late_cast_since_ms, g->vote.cast ? g->vote.sent_ms : 0) + limit_ms,
-		now_ms);
-}
-
 /* Return the reason for killing corosync, or QD_GUARD_NOTHING. `barred` tells whether no grant
- * would let a cast pass, and `casts` whether one passes in this step. */
+ * would let a cast pass, and `allowed` whether one would pass in this step. */
 static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_params *p,
 					  const struct qd_guard_request *request, bool barred,
-					  bool casts, uint64_t now_ms)
+					  bool allowed, uint64_t now_ms)
 {
 	/* The vote needs no deadline while the guard would let every new cast pass. */
 	const bool has_deadline = barred || !qd_guard_unrivaled(g, p);
 
 	if (has_deadline && mark_expires_with_vote(g, p, now_ms))
 		return QD_GUARD_KILL_EXPIRED;
-	if (late_cast_lingers(g, p, casts, now_ms))
-		return QD_GUARD_KILL_LATE;
 
 	/* A stalled corosync accepts no withdrawal. The mark keeps other partitions waiting, except
 	 * for one that is quorate without the disk. */
@@ -198,16 +179,7 @@ static enum qd_guard_verdict kill_verdict(struct qd_guard *g, const struct qd_pa
 		return QD_GUARD_KILL_STALLED;
 	if (g->cs.stalled)
 		return QD_GUARD_NOTHING;
-
-	/* Corosync may form a new membership after a stall. An older cast adds nothing to one that
-	 * passes there and needs no timer. */
-	if (casts && !has_deadline)
-		return QD_GUARD_NOTHING;
-
-	/* A late cast has reached the next membership. No timer would ever expire it there. */
-	if (g->cs.stale_cast_late && !answered(g))
-		return QD_GUARD_KILL_STALE;
-	if (!casts && stale_cast_pending(g, p) && sync_ends(g, p, request, now_ms))
+	if (!allowed && qd_guard_stale_cast_pending(g, p) && sync_ends(g, p, request, now_ms))
 		return QD_GUARD_KILL_STALE;
 	return QD_GUARD_NOTHING;
 }
@@ -265,10 +237,10 @@ static enum qd_guard_verdict vote_pass(struct qd_guard *g, bool cast, uint64_t g
 	return QD_GUARD_VOTE;
 }
 
-static enum qd_guard_verdict cast_pass(struct qd_guard *g, const struct qd_params *p,
-				       const struct qd_guard_request *request, uint64_t now_ms)
+/* Record that corosync may count the vote in the current membership, which has a grant. */
+static void membership_count(struct qd_guard *g, const struct qd_params *p, uint64_t now_ms)
 {
-	uint64_t until_ms = qd_guard_granted(g, now_ms) ? g->grant.until_ms - 1 : 0;
+	const uint64_t renewal_ms = now_ms + p->timings.interval_ms;
 
 	g->counted.common = g->counted.any ? g->counted.common & g->cs.members : g->cs.members;
 	g->counted.any = true;
@@ -276,21 +248,57 @@ static enum qd_guard_verdict cast_pass(struct qd_guard *g, const struct qd_param
 	/* In outage mode the peers wait because of the flag in the slot, and not because of the mark.
 	 * The slot may not even have been read, and a later read must not erase this vote. */
 	if (qd_guard_outage_grant(g, p)) {
-		const uint64_t renewal_ms = now_ms + p->timings.interval_ms;
-
-		until_ms = max_of(until_ms, renewal_ms);
 		g->slot.inherited = true;
 		g->slot.mark_until_ms =
 			max_of(g->slot.mark_until_ms, renewal_ms + qd_vote_lifetime_ms(p));
+	} else if (g->outage.ready) {
+		/* Such a later deadline does not apply to a vote that rests on the mark again. */
+		g->slot.mark_until_ms = min_of(g->slot.mark_until_ms, guard_granted_mark_ms(g, p));
 	}
+}
+
+static enum qd_guard_verdict cast_pass(struct qd_guard *g, const struct qd_params *p,
+				       const struct qd_guard_request *request, uint64_t now_ms)
+{
+	uint64_t until_ms = qd_guard_granted(g, now_ms) ? g->grant.until_ms - 1 : 0;
+
+	membership_count(g, p, now_ms);
+	if (qd_guard_outage_grant(g, p))
+		until_ms = max_of(until_ms, now_ms + p->timings.interval_ms);
 	return vote_pass(g, /* cast */ true, min_of(until_ms, request->good_until_ms), now_ms);
+}
+
+/* Return true if a cast that a stalled corosync executed late is still in flight, so that the next
+ * membership will receive it. Delivery normally takes milliseconds, so two intervals are allowed. */
+static bool late_cast_lingers(struct qd_guard *g, const struct qd_params *p, uint64_t now_ms)
+{
+	const uint64_t limit_ms = 2 * (uint64_t)p->timings.interval_ms;
+
+	/* A message that is sent during a sync phase is delivered in that phase. */
+	if (!g->cs.late_cast_in_flight || g->cs.syncing || g->cs.stalled) {
+		g->late_cast_since_ms = 0;
+		return false;
+	}
+	if (!g->late_cast_since_ms)
+		g->late_cast_since_ms = now_ms;
+	return deadline_reached(g, g->late_cast_since_ms + limit_ms, now_ms);
+}
+
+/* Send a withdrawal after the late cast, so that the cast does not last even if this daemon dies. Repeat
+ * it once per interval, because the next sync phase waits only for a device that is alive. */
+static enum qd_guard_verdict late_cast_cancel(struct qd_guard *g, const struct qd_params *p,
+					      uint64_t now_ms)
+{
+	if (!g->vote.cast && !deadline_reached(g, g->vote.sent_ms + p->timings.interval_ms, now_ms))
+		return QD_GUARD_NOTHING;
+	return vote_pass(g, /* cast */ false, 0, now_ms);
 }
 
 enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params *p,
 				      const struct qd_guard_request *request, uint64_t now_ms)
 {
 	const bool is_cast = g->vote.cast && answered(g);
-	bool barred, casts;
+	bool barred, allowed, lingers;
 	enum qd_guard_verdict kill;
 
 	g->wake_ms = UINT64_MAX;
@@ -302,12 +310,20 @@ enum qd_guard_verdict qd_guard_decide(struct qd_guard *g, const struct qd_params
 	if (marks_are_bypassed(g, p, request))
 		grant_revoke(g);
 	barred = marks_are_insufficient(g, p, request, now_ms);
-	casts = request->wish == QD_GUARD_CAST && !barred &&
-		(qd_guard_outage_grant(g, p) || qd_guard_granted(g, now_ms));
-	kill = kill_verdict(g, p, request, barred, casts, now_ms);
+	allowed = !barred && (qd_guard_outage_grant(g, p) || qd_guard_granted(g, now_ms));
+
+	/* A grant covers an older cast just as it would cover a new one. */
+	if (allowed && qd_guard_stale_cast_pending(g, p)) {
+		membership_count(g, p, now_ms);
+		(void)deadline_reached(g, g->grant.until_ms, now_ms); /* to decide again then */
+	}
+	lingers = late_cast_lingers(g, p, now_ms);
+	kill = kill_verdict(g, p, request, barred, allowed, now_ms);
 	if (kill != QD_GUARD_NOTHING || g->cs.stalled)
 		return kill;
-	if (casts)
+	if (lingers)
+		return late_cast_cancel(g, p, now_ms);
+	if (allowed && request->wish == QD_GUARD_CAST)
 		return cast_pass(g, p, request, now_ms);
 	if (request->wish == QD_GUARD_LEAVE_UNCHANGED && !(is_cast && barred))
 		return QD_GUARD_NOTHING;

@@ -11,6 +11,9 @@
 #define CMAN_TOKEN_MS 10000u /* CMAN's default token timeout */
 #define CMAN_NAME_MAX 16u    /* libcman truncates the cluster name to this many bytes */
 
+/* The interval of knet's pings with corosync's default token timeout. */
+#define KNET_PING_MS 750u
+
 struct writer {
 	const struct qd_config *config;
 	const struct qd_params *params;
@@ -182,6 +185,28 @@ static uint32_t consensus_to_write(const struct writer *w)
 	return ms == qd_default_consensus_ms(token_ms(w)) ? QD_UNSET : ms;
 }
 
+/* Write the settings of a link, if any differs from corosync's default.
+ *
+ * By default, knet pings four times per token timeout. After a pause or an outage, it needs up to four
+ * pings to bring a link up, which uses up much of the time that a long token timeout was meant to give.
+ * Corosync wants knet_ping_timeout together with the interval, so its default is written too. */
+static void write_interface(struct writer *w, uint32_t link)
+{
+	const struct qd_totem_config *t = &w->config->totem;
+	const bool pings_rarely =
+		t->transport != QD_TRANSPORT_UDPU && token_ms(w) / 4 > KNET_PING_MS;
+
+	if (t->port[link] == QD_UNSET && !pings_rarely)
+		return;
+	line(w, "\tinterface {\n\t\tlinknumber: %u", link);
+	if (t->port[link] != QD_UNSET)
+		line(w, "\t\tmcastport: %u", t->port[link]);
+	if (pings_rarely)
+		line(w, "\t\tknet_ping_interval: %u\n\t\tknet_ping_timeout: %u", KNET_PING_MS,
+		     token_ms(w) / 2);
+	line(w, "\t}");
+}
+
 static void write_totem(struct writer *w, uint32_t links)
 {
 	const struct qd_config *c = w->config;
@@ -206,11 +231,8 @@ static void write_totem(struct writer *w, uint32_t links)
 		line(w, "\t" #name ": %u", t->name);
 	QD_TOTEM_NUMBERS(NUMBER)
 #undef NUMBER
-	for (uint32_t i = 0; i < links; i++) {
-		if (t->port[i] != QD_UNSET)
-			line(w, "\tinterface {\n\t\tlinknumber: %u\n\t\tmcastport: %u\n\t}", i,
-			     t->port[i]);
-	}
+	for (uint32_t i = 0; i < links; i++)
+		write_interface(w, i);
 	line(w, "}\n");
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Derive the effective parameters from the configuration and from corosync's values, and check the
- * timing constraints between them. See qdisk-protocol(7), "Timeouts".
+ * timing constraints between them. See doc/protocol.txt, "Timeouts".
  *
  * For two nodes and a token timeout of 3000 ms, the defaults are: interval 200 ms, tko 32, tko_up
  * 2, upgrade_wait 2, master_wait 3, device_timeout 6200 ms and sync_timeout 3000 ms. The following
@@ -23,6 +23,7 @@
  */
 #include "internal.h"
 #include "qd_score.h"
+#include "setting_table.h"
 
 /* ---- Defaults ---- */
 
@@ -323,7 +324,7 @@ static uint32_t eviction_timeout_ms(const struct resolver *l)
  * tko expiry, unless they have set allow_kill="0" to keep unreliable storage from causing reboots.
  *
  * Other clusters are better off without a limit, because the node's services may not need that
- * storage, and Pacemaker monitors those that do. */
+ * storage. storage_timeout_ms covers those that do. */
 uint32_t path_timeout_from_settings(const struct qd_config *c, const struct timing_settings *s)
 {
 	const bool at_tko_expiry = timings_are_explicit(s) && c->allow_kill != 0;
@@ -413,6 +414,7 @@ static void resolve_timeouts(struct resolver *l)
 
 	p->eviction_timeout_ms = eviction_timeout_ms(l);
 	p->path_timeout_ms = path_timeout_ms(l);
+	p->storage_timeout_ms = c->path_timeout_ms == QD_UNSET ? PATH_TIMEOUT_DEFAULT_MS : 0;
 	p->lease_ms = QD_LEASE_MS;
 	p->heuristic_timeout_is_derived =
 		c->corosync_conf_only || !timings_are_explicit(&l->settings);
@@ -494,8 +496,9 @@ static void resolve_master_wins(struct resolver *l)
 	}
 }
 
-/* Return true if an <unfence> section or the name of an agent indicates storage fencing. The agents'
- * files do not count, because they can differ between the nodes. */
+/* Return true if the configuration shows storage fencing. The agents' metadata does not count,
+ * because it can differ between the nodes, and the guard assumes that a peer which has started
+ * without the disk has this node's outage_mode. */
 static bool has_storage_fencing(const struct qd_config *c)
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
@@ -505,8 +508,8 @@ static bool has_storage_fencing(const struct qd_config *c)
 	return c->has_storage_agent;
 }
 
-/* Return true if, according to this configuration, every node can be power-fenced. */
-static bool has_power_fencing(const struct qd_config *c)
+/* Return true if every node has fence methods that may turn out to cut the power. */
+static bool may_have_power_fencing(const struct qd_config *c)
 {
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		if (!c->node[i].method_count)
@@ -584,7 +587,8 @@ static const char *outage_mode_obstacle(const struct qd_params *p)
  * nodes, and Pacemaker stops its services meanwhile. The default keeps CMAN's behavior there. */
 static bool outage_mode_is_default(const struct resolver *l)
 {
-	return l->params->node_count == 2 && l->params->fencing && has_power_fencing(l->config);
+	return l->params->node_count == 2 && l->params->fencing &&
+	       may_have_power_fencing(l->config);
 }
 
 static void resolve_outage_mode(struct resolver *l)
@@ -611,16 +615,11 @@ static void resolve_outage_mode(struct resolver *l)
 
 /* ---- Policy settings, and the interface ---- */
 
-/* Decide when a node is reset or loses its corosync. With cluster.conf, the defaults are CMAN's.
- * Otherwise the administrator must ask. */
+/* Decide when a node resets itself. */
 static void resolve_resets(const struct qd_config *c, struct qd_params *p)
 {
-	const bool like_cman = !c->corosync_conf_only;
-
-	p->reboot = or_default(c->reboot, like_cman) != 0;
-	p->allow_kill = or_default(c->allow_kill, like_cman) != 0;
 	p->watchdog = c->watchdog[0] != '\0';
-	p->rejoins = !like_cman && !p->watchdog;
+	p->rejoins = c->corosync_conf_only && !p->watchdog;
 	p->self_fence_on_timeout = p->watchdog || or_default(c->self_fence_on_timeout, 0) != 0;
 }
 
@@ -652,20 +651,14 @@ static void check_proxmox_fencing(struct resolver *l)
 					"cannot share it; remove the setting");
 }
 
-/* Servers can take minutes to boot. */
-#define STARTUP_FENCE_DELAY_DEFAULT_MS 300000u
-
 static void resolve_policy(struct resolver *l)
 {
 	const struct qd_config *c = l->config;
 	struct qd_params *p = l->params;
 
-	p->min_score = or_default(c->min_score, 0);
+	setting_defaults_apply(c, p);
 	p->heuristic_count = c->heuristic_count;
 	p->waits_for_corosync = !timings_are_explicit(&l->settings);
-	p->wait_for_last = or_default(c->wait_for_last, c->corosync_conf_only) != 0;
-	p->startup_fence_delay_ms =
-		or_default(c->startup_fence_delay_ms, STARTUP_FENCE_DELAY_DEFAULT_MS);
 	resolve_resets(c, p);
 	p->keeps_vote_deadline =
 		l->cs_config->proxmox || l->cs_config->sbd_watchdog_ms || has_storage_fencing(c);

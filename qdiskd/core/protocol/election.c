@@ -5,12 +5,12 @@
  * its block, and the other running nodes acknowledge the best bidder in theirs. The bidder
  * becomes master when it has the acks, master_wait cycles have passed, and no peer can still be
  * master or quorate in another partition. The master publishes the quorate set, which lists the
- * nodes that may cast the vote.
+ * nodes that may cast the vote. A pair needs no election if the other node cannot bid.
  *
  * A bid is "held back" while a peer keeps the bidder from becoming master; see
  * peer_blocks_takeover(). That is unrelated to holding the vote. Waits that are given in cycles,
  * such as master_wait, are measured in intervals of the slowest node, and immediate cycles do not
- * count. See qdisk-protocol(7), "Election".
+ * count. See doc/protocol.txt, "Election".
  */
 #include "internal.h"
 
@@ -174,11 +174,17 @@ static uint32_t waiting_bidder(const struct qd_state *s)
 }
 
 /* Return true if this node has been silent for long enough to cause a bid. Any other bidder has
- * just started or cannot read this node's slot, and would be no better a master. */
+ * just started or cannot read this node's slot, and would be no better a master.
+ *
+ * A recent slow cycle counts too. A read that spans the pause may predate the bid, so that only the next
+ * cycle finds it. The bid is still there, because its node trusts this master again only after two
+ * heartbeats. */
 static bool has_paused(const struct qd_state *s, uint64_t now_ms)
 {
-	return qd_heartbeat_age_ms(s, now_ms) >
-	       (uint64_t)s->params.timings.master_wait * s->params.timings.interval_ms;
+	const uint64_t limit_ms =
+		(uint64_t)s->params.timings.master_wait * s->params.timings.interval_ms;
+
+	return qd_heartbeat_age_ms(s, now_ms) > limit_ms || s->cycle.slow_ms > limit_ms;
 }
 
 /* Run one cycle as master. Step down if a better partition was chosen, if a peer has begun to bid
@@ -423,16 +429,15 @@ bool guard_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 }
 
 /* A request cannot be canceled, whatever has cost its sender the master role. If this partition fenced
- * the sender meanwhile, both sides would lose power. A sender that has fallen silent cannot report the
- * end of its request, which is then assumed to take fence_delay. */
+ * the sender meanwhile, both sides would lose power. A sender that has fallen silent or has restarted
+ * cannot report the end of its request, which is then assumed to take fence_delay. */
 bool peer_may_be_fencing_us(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (!(m->block.ext.flags & QD_EXT_REQUESTS) || qd_has(s->cs.members, id) || peer_fenced(m))
+	if (!m->requests_ms || qd_has(s->cs.members, id) || peer_fenced(m))
 		return false;
-	return m->heartbeat_seen &&
-	       s->cycle.start_ms < m->last_heartbeat_ms + s->outage.timings.fence_delay_ms;
+	return s->cycle.start_ms < m->requests_ms + s->outage.timings.fence_delay_ms;
 }
 
 bool peer_blocks_takeover(const struct qd_state *s, uint32_t id, uint64_t now_ms)
@@ -599,6 +604,31 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 	return s->elect.master_at_last_tick;
 }
 
+/* Return true if this node of a pair has just lost its peer, and needs no election because that peer
+ * cannot bid: it is dead, has no corosync, or has named this node as its successor. The wait for
+ * competing bids would only delay the vote that corosync's sync phase is waiting for. */
+static bool is_unopposed(const struct qd_state *s, uint64_t now_ms)
+{
+	const uint32_t id = qd_lowest(peers(s));
+	const struct qd_peer *m;
+
+	if (qd_count(s->params.nodes) != 2 || !s->cs.syncing || qd_has(s->cs.members, id))
+		return false;
+	m = peer_of(s, id);
+	if (!m->readable || !m->block.has_ext || peer_is_bidding(m))
+		return false;
+
+	/* The safety rules are those for the winner of an election. */
+	if (!may_bid(s) || bid_held_by(s, now_ms) || race_holds_back(s, now_ms))
+		return false;
+	if (peer_is_dead_and_dropped(s, id))
+		return true;
+
+	/* An older block may no longer tell what the peer does. */
+	return m->missed <= 1 &&
+	       (!m->block.ext.members || partition_successor(s) == s->params.node_id);
+}
+
 /* Return true if this node is no longer eligible to become master, and so must withdraw its bid. */
 static bool bid_must_end(const struct qd_state *s)
 {
@@ -615,7 +645,7 @@ static void candidate_step(struct qd_state *s, const struct qd_input *in, struct
 
 	if (!s->elect.bidding)
 		self.held = bid_held_by(s, in->now_ms) != 0; /* as if it were bidding */
-	if (predecessor) {
+	if (predecessor || is_unopposed(s, in->now_ms)) {
 		master_become(s, out, predecessor);
 		return;
 	}

@@ -2,11 +2,11 @@
 /* Eviction. The master publishes an eviction notice for a dead node in its own slot, and can ask
  * corosync to kill the node. A victim that reads the notice self-fences or begins a new
  * incarnation; see qdiskd/core/protocol/own_slot.c. Fencing follows in
- * qdiskd/core/protocol/fence.c.
+ * qdiskd/core/protocol/fence_operation.c.
  *
  * The master must not write to the victim's slot, because that write could be delayed and then
  * erase a voting mark that the victim has written since. The exception is a victim that runs CMAN's
- * qdiskd, which looks nowhere else and has no voting mark. See qdisk-protocol(7),
+ * qdiskd, which looks nowhere else and has no voting mark. See doc/protocol.txt,
  * "Failure detection" and "Evictions". */
 #include "internal.h"
 
@@ -84,23 +84,6 @@ static bool may_be_writing_now(const struct qd_state *s, const struct qd_peer *m
 	       s->cycle.start_ms - m->read_ms < 2 * (uint64_t)s->params.timings.interval_ms;
 }
 
-/* Return true if a request to fence the peer calls for its eviction now.
- *
- * Two kinds of running node are evicted only after their fence agent has succeeded:
- *   - A node in another partition. Suppose that it resets itself when it reads its eviction, and that
- *     its fence device then fails. This partition could not take over the services without a
- *     successful fencing, and the other one would be gone.
- *   - A node that rejoins after an eviction. Its new incarnation would cancel the operation. */
-static bool eviction_requested(const struct qd_state *s, uint32_t id)
-{
-	const struct qd_peer *m = peer_of(s, id);
-	const bool elsewhere = m->up && !qd_has(s->cs.members, id);
-	const bool rejoins = (m->block.ext.flags & QD_EXT_REJOINS) != 0;
-	const bool agent_first = (elsewhere || rejoins) && s->params.fencing;
-
-	return m->evict_next_tick || (fence_is_requested(m) && !agent_first);
-}
-
 /* Return true if the peer has been fenced, and its slot keeps other nodes from voting unless a notice
  * tells them so. That includes daemons that start later. A peer that still runs its services must read
  * the notice too, even if a crash of its corosync makes it look inactive. */
@@ -123,7 +106,11 @@ static bool eviction_due(const struct qd_state *s, uint32_t id)
 	/* A peer that has shut down, or has otherwise become inactive, is not evicted. */
 	if (!state_is_active(m->block.state))
 		return false;
-	if (eviction_requested(s, id))
+
+	/* A running peer is evicted only after its fence agent has succeeded. Suppose that it reset itself
+	 * on reading its eviction, and that its fence device then failed. This partition could not take
+	 * over the services, and the peer would be gone. */
+	if (m->op.evict_next_tick)
 		return true;
 	return m->dead && !may_be_writing_now(s, m);
 }
@@ -181,7 +168,24 @@ static void evict_dropped_peers(struct qd_state *s, const struct qd_input *in,
 		if (peer_evicted(peer_of(s, id)) || !peer_is_dead_and_dropped(s, id))
 			continue;
 		evict_peer(s, id, in->wall_s, out);
-		fence_peer_step(s, id, in, out);
+		fence_if_allowed(s, id, in, out);
+	}
+}
+
+/* The block that ends the wait for a fencing must have the notice. A member would otherwise vote, and let
+ * its Pacemaker repeat the fencing, before it has heard of the success. At that moment, the master neither
+ * waits nor has quorum, so it relies on the mandate under which the peer was fenced. */
+static bool has_just_fenced(const struct qd_state *s, const struct qd_peer *m)
+{
+	return s->role == QD_STATE_MASTER && !s->self.heartbeat_lapsed && m->op.evict_next_tick &&
+	       peer_fenced(m);
+}
+
+static void evict_fenced_peers(struct qd_state *s, uint64_t wall_s, struct qd_actions *out)
+{
+	for_each_node (id, peers(s)) {
+		if (has_just_fenced(s, peer_of(s, id)) && !peer_evicted(peer_of(s, id)))
+			evict_peer(s, id, wall_s, out);
 	}
 }
 
@@ -199,12 +203,12 @@ static void evict_survivors(struct qd_state *s, uint64_t wall_s, struct qd_actio
 	}
 }
 
-/* Return true if neither the peer's state nor a request can call for its eviction or fencing. */
+/* Return true if the peer's state cannot call for its eviction or fencing. */
 static bool peer_is_untroubled(const struct qd_peer *m)
 {
 	if (m->dead || !m->readable || m->eviction != QD_EVICTION_NONE || m->fenced)
 		return false;
-	return !fence_is_requested(m) && !m->evict_next_tick;
+	return !m->op.evict_next_tick;
 }
 
 void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -212,8 +216,9 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	evict_survivors(s, in->wall_s, out);
 	if (!in->tick) {
 		evict_dropped_peers(s, in, out);
+		evict_fenced_peers(s, in->wall_s, out);
 		for_each_node (id, s->role == QD_STATE_MASTER ? s->fence_first.nodes : 0)
-			fence_if_allowed(s, id, in->now_ms, out);
+			fence_if_allowed(s, id, in, out);
 		return;
 	}
 	for_each_node (id, peers(s)) {
@@ -225,8 +230,8 @@ void evict_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		kill_step(s, id, out);
 		if (may_evict(s))
 			evict_peer(s, id, in->wall_s, out);
-		m->evict_next_tick = false;
-		fence_peer_step(s, id, in, out);
+		m->op.evict_next_tick = false;
+		fence_if_allowed(s, id, in, out);
 	}
 }
 
@@ -239,7 +244,7 @@ static bool notice_wanted(const struct qd_state *s, const struct qd_peer *m)
 	 * master's slot. */
 	if (eviction_is_published(m))
 		return true;
-	if (peer_outlived_fencing(m))
+	if (peer_outlived_fencing(m) || has_just_fenced(s, m))
 		return true;
 
 	/* Writing a notice for the first time resets the victim, so a master whose write has failed
@@ -276,5 +281,6 @@ struct qd_eviction_notice qd_peer_notice(const struct qd_state *s, uint32_t id)
 		.fenced = peer_fenced(m),
 		.fenced_seq = peer_fenced(m) ? qd_block_heartbeat_seq(&m->block) : 0,
 		.reported_fenced = peer_reported_as_fenced(m),
+		.cut_off = peer_fabric_fenced(m) || m->notice_reports_cut_off,
 	};
 }

@@ -5,7 +5,7 @@
  * merely have lost its path to the disk. It is dead if it gives no sign of life at all for too
  * long, or if it stays without the disk for path_timeout. Signs of life are a new heartbeat,
  * being part of a newly formed membership, and a liveness message. By default, a silent member is
- * left to corosync, and is dead as soon as corosync has dropped it. See qdisk-protocol(7),
+ * left to corosync, and is dead as soon as corosync has dropped it. See doc/protocol.txt,
  * "Failure detection". */
 #include "internal.h"
 
@@ -210,6 +210,12 @@ static bool path_timeout_expired(const struct qd_state *s, uint32_t id)
 	       !qd_has(s->split_disk_peers, id);
 }
 
+/* Return true if the peer lacks the disk, and its services have lacked their storage for too long. */
+static bool storage_is_lost(const struct qd_state *s, uint32_t id)
+{
+	return peer_of(s, id)->timed_out && storage_timeout_expired(s, id, s->cycle.start_ms);
+}
+
 bool has_left_for_newer_membership(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_status_ext *ext = &peer_of(s, id)->block.ext;
@@ -282,7 +288,9 @@ static bool peer_is_dead(const struct qd_state *s, uint32_t id)
 	 * and no other running peer may see it. */
 	if (!m->readable && (qd_has(s->cs.members, id) || seen_by_others(s, id)))
 		return false;
-	if (path_timeout_expired(s, id))
+	if (path_timeout_expired(s, id) || storage_is_lost(s, id))
+		return true;
+	if (qd_proven_off(s, id) && !qd_has(s->cs.members, id))
 		return true;
 	if (!left_to_corosync(s, id) && unresponsive_ms(s, id) >= timings.eviction_timeout_ms)
 		return true;
@@ -320,6 +328,8 @@ static enum qd_logmsg_id death_logmsg(const struct qd_state *s, uint32_t id)
 	const struct qd_peer *m = peer_of(s, id);
 	const bool outlived_heartbeats = m->readable && m->last_alive_ms > m->last_heartbeat_ms;
 
+	if (storage_is_lost(s, id))
+		return QD_LOGMSG_STORAGE_TIMEOUT;
 	return outlived_heartbeats && path_timeout_expired(s, id) ? QD_LOGMSG_PATH_TIMEOUT
 								  : QD_LOGMSG_NODE_DEAD;
 }
@@ -345,7 +355,7 @@ static bool master_is_failing(const struct qd_state *s, uint32_t id)
 
 	if (!m->readable || m->block.state != QD_STATE_MASTER)
 		return false;
-	return m->timed_out || master_about_to_be_dead(s, id);
+	return m->timed_out || qd_proven_off(s, id) || master_about_to_be_dead(s, id);
 }
 
 void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out)
@@ -370,9 +380,9 @@ void detect_failures(struct qd_state *s, uint64_t now_ms, struct qd_actions *out
 			/* As in CMAN, fencing is delayed by post_join_delay if a node has come up
 			 * since this peer's last heartbeat, because the peer may be starting too.
 			 * Otherwise it is delayed by post_fail_delay. */
-			m->fence_next_ms = now_ms + (s->joined_ms > m->last_heartbeat_ms
-							     ? s->params.post_join_ms
-							     : s->params.post_fail_ms);
+			m->op.next_ms = now_ms + (s->joined_ms > m->last_heartbeat_ms
+							  ? s->params.post_join_ms
+							  : s->params.post_fail_ms);
 			if (!peer_evicted(m))
 				logmsg_add(out, death_logmsg(s, id), id,
 					   now_ms - m->last_heartbeat_ms, 0);

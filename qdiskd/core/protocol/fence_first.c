@@ -8,12 +8,12 @@
  * reported as fenced and has stopped writing to the disk. Under that policy the wait stops no service.
  *
  * The master decides for its partition, because it does the fencing. A member that went by its own
- * evidence could wait for a fencing that nobody starts. See qdisk-protocol(7), "Fencing before the
+ * evidence could wait for a fencing that nobody starts. See doc/protocol.txt, "Fencing before the
  * vote". */
 #include "internal.h"
 
-/* A node that has just resumed or got its cable back needs about this long to rejoin. Pacemaker's own
- * request would come no earlier. */
+/* A node needs about this long to rejoin once its link is up. Pacemaker's own request would come no
+ * earlier. */
 #define REJOIN_MS 1000u
 
 /* ---- What the disk shows ---- */
@@ -25,24 +25,36 @@ bool block_allows_services(const struct qd_peer *m)
 	return (m->block.ext.flags & (flags | QD_EXT_LEAVING)) == flags;
 }
 
+/* Return true if the peer's qdiskd has shut down while its Pacemaker was running. The block will not show
+ * when that stops. */
+static bool has_left_pacemaker_behind(const struct qd_peer *m)
+{
+	const uint32_t flags = QD_EXT_LEAVING | QD_EXT_PACEMAKER;
+
+	return (m->block.ext.flags & flags) == flags;
+}
+
 /* Return true if a peer that has allowed services, but whose block no longer does, has none left.
  *
  * A crash of corosync or of Pacemaker clears the flags too, but stops no service. The block is
- * therefore enough only after a boot, or if it is the shutdown record of a member. Otherwise Pacemaker
- * must have seen the peer leave cleanly, and not merely have heard of a fencing. A member without a
- * working corosync is inactive, and has yet to be dropped. */
+ * therefore enough only after a boot, or if it is the shutdown record of a member without Pacemaker.
+ * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. A
+ * member without a working corosync is inactive, and has yet to be dropped. */
 static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
 {
 	const struct qd_peer *m = peer_of(s, id);
 	const struct qd_status_ext *ext = &m->block.ext;
 
-	if ((ext->flags & QD_EXT_LEAVING) && qd_has(ext->members, s->params.node_id))
+	if (has_left_pacemaker_behind(m) && qd_has(s->cs.members, id))
+		return accounted && !qd_has(accounted, id);
+	if ((ext->flags & (QD_EXT_LEAVING | QD_EXT_PACEMAKER)) == QD_EXT_LEAVING &&
+	    qd_has(ext->members, s->params.node_id))
 		return true;
 	if ((ext->flags & QD_EXT_BOOTED) && m->block.incarnation != m->host_incarnation)
 		return true;
 	if (qd_has(s->cs.members, id))
 		return state_is_active(m->block.state) && !qd_has(accounted, id);
-	if (m->fence_attempts || peer_reported_as_fenced(m))
+	if (m->op.attempts || peer_reported_as_fenced(m))
 		return false;
 	return !qd_has(accounted | s->fence_first.forgettable, id);
 }
@@ -54,7 +66,8 @@ static bool has_left_without_record(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (peer_still_writes(s, m) || qd_has(s->fence_first.nodes, id))
+	if (peer_still_writes(s, m) || qd_has(s->fence_first.nodes, id) ||
+	    has_left_pacemaker_behind(m))
 		return false;
 	return m->left_cleanly || qd_has(s->guard.outage.stopped, id);
 }
@@ -79,7 +92,7 @@ static qd_mask hosts_update(struct qd_state *s, qd_mask accounted)
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		if (!may_host_services(s, id, accounted))
+		if (!may_host_services(s, id, accounted) && !proof_delays_vote(s, id))
 			m->host_incarnation = 0;
 		else if (block_allows_services(m))
 			m->host_incarnation = m->block.incarnation;
@@ -127,6 +140,12 @@ static bool wait_applies(const struct qd_state *s, const struct qd_input *in)
 	return !disk_is_lost(s) && !s->fence_first.too_late;
 }
 
+/* Return true if the peer is running, as far as the disk shows. */
+static bool seems_to_run(const struct qd_state *s, const struct qd_peer *m)
+{
+	return peer_still_writes(s, m) && !has_left_pacemaker_behind(m);
+}
+
 /* Return the lost hosts for which this node's own evidence calls for the wait.
  *
  * A silent node is left to Pacemaker while that knows of it, so that a loss of power costs no time. A
@@ -138,8 +157,8 @@ static qd_mask awaited_hosts(const struct qd_state *s, qd_mask hosts)
 	for_each_node (id, hosts) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (m->fence_op != QD_FENCE_OP_UNDEFINED &&
-		    (qd_has(s->fence_first.doubted, id) || peer_still_writes(s, m)))
+		if (m->op.stage != QD_STAGE_UNDEFINED &&
+		    (qd_has(s->fence_first.doubted, id) || seems_to_run(s, m)))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
@@ -175,12 +194,22 @@ void fence_first_update(struct qd_state *s, const struct qd_input *in)
 		f->nodes = 0;
 }
 
+/* The disk shows the end of a pause at once, but knet needs half a token to bring the link up again. */
+static uint64_t rejoin_due_ms(const struct qd_state *s, uint32_t id)
+{
+	const uint64_t linked_ms = peer_of(s, id)->life.returned_ms + s->params.token_ms / 2;
+
+	return max_u64(s->guard.membership.since_ms, linked_ms) + REJOIN_MS;
+}
+
 /* A node that Pacemaker has seen leave, and does not want fenced, has probably stopped cleanly. Its
  * block gets the time to say so. */
 uint64_t fence_first_due_ms(const struct qd_state *s, uint32_t id)
 {
-	const uint64_t due_ms = s->guard.membership.since_ms + REJOIN_MS;
+	const uint64_t due_ms = rejoin_due_ms(s, id);
 
+	if (proof_rules_out_return(s, id))
+		return s->guard.membership.since_ms;
 	if (qd_has(s->unclean | s->fence_first.forgettable, id))
 		return due_ms;
 	return due_ms + s->params.token_ms + s->params.consensus_ms;

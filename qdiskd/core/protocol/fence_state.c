@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The state of each peer's eviction and fencing. This file makes every transition in the tables in
- * include/qd_state.h, and records whether the peer counts as fenced. The files above it decide when. */
+/* The state of each peer's eviction and fencing. This file makes the transitions that include/qd_state.h
+ * and include/qd_fencing.h describe, and records whether the peer counts as fenced. The files above it
+ * decide when. */
 #include "internal.h"
 
 #define FENCE_PAUSE_MIN_MS 1000u
@@ -30,51 +31,63 @@ void eviction_record_notice(struct qd_peer *m, bool fenced)
 	m->fenced_incarnation = m->evicted_incarnation;
 }
 
-/* ---- The request ---- */
-
-void fence_request_record(struct qd_peer *m)
-{
-	m->fence_requested = true;
-}
-
-void fence_request_drop(struct qd_peer *m)
-{
-	m->fence_requested = false;
-}
-
 /* ---- The operation ---- */
 
-void fence_op_begin(struct qd_peer *m, enum qd_fence_reason reason)
+void fence_op_begin(struct qd_peer *m, enum qd_fence_reason reason, uint64_t now_ms)
 {
-	assert(m->fence_op == QD_FENCE_OP_IDLE);
-	m->fence_op = QD_FENCE_OP_AGENT;
+	assert(m->op.stage == QD_STAGE_IDLE);
+	m->op.stage = QD_STAGE_WAITING;
+	m->op.attempts++;
+	m->op.attempt =
+		(struct qd_fence_attempt){ .incarnation = m->block.incarnation,
+					   .began_ms = now_ms,
+					   .precedes_vote = reason == QD_FENCE_REASON_LOST };
+
+	/* An earlier task may have cut the power before this incarnation started. */
+	m->op.task_counts = false;
 	m->fenced = false; /* the earlier fencing was not first-hand */
-	m->fencing_first = reason == QD_FENCE_REASON_LOST;
-	m->fence_attempts++;
+}
+
+void fence_task_begin(struct qd_peer *m, enum qd_fence_task task)
+{
+	assert(!m->op.task);
+	m->op.task = task;
+	m->op.task_counts = true;
+	m->op.task_stopping = false;
+	if (!qd_peer_being_fenced(m))
+		return;
+	m->op.stage = task == QD_TASK_JUDGE	? QD_STAGE_JUDGING
+		      : task == QD_TASK_METHODS ? QD_STAGE_METHODS
+						: QD_STAGE_REQUEST;
+}
+
+void fence_task_answer(struct qd_peer *m, bool ended)
+{
+	m->op.task = ended ? QD_TASK_NONE : m->op.task;
+	m->op.task_counts = false;
+	m->op.task_stopping = true;
+	if (qd_peer_being_fenced(m))
+		m->op.stage = QD_STAGE_WAITING;
 }
 
 void fence_op_cancel(struct qd_peer *m)
 {
+	m->op.task_counts = false;
 	if (qd_peer_being_fenced(m))
-		m->fence_op = QD_FENCE_OP_IDLE;
+		m->op.stage = QD_STAGE_IDLE;
 }
 
 void fence_op_allow(struct qd_peer *m)
 {
-	if (m->fence_op == QD_FENCE_OP_UNDEFINED)
-		m->fence_op = QD_FENCE_OP_IDLE;
+	if (m->op.stage == QD_STAGE_UNDEFINED)
+		m->op.stage = QD_STAGE_IDLE;
 }
 
-void fence_op_end(struct qd_peer *m, enum qd_fence_result result)
+void fence_op_end(struct qd_peer *m, enum qd_fence_result result, bool evicts)
 {
-	const bool succeeded = result == QD_FENCE_SUCCESS || result == QD_FENCE_FABRIC;
-	const bool requested =
-		fence_is_requested(m) || (qd_peer_being_fenced(m) && m->fencing_first);
-
-	/* A peer that was fenced on request may not have been evicted yet; see
-	 * eviction_requested() in qdiskd/core/protocol/eviction.c. */
-	m->evict_next_tick = requested && !peer_evicted(m) && succeeded;
-	fence_request_drop(m);
+	/* The peer may have been running, and then nothing else would get it evicted in time. */
+	evicts |= qd_peer_being_fenced(m) && m->op.attempt.precedes_vote;
+	m->op.evict_next_tick = evicts && !peer_evicted(m) && is_success(result);
 	fence_op_cancel(m);
 	switch (result) {
 	case QD_FENCE_SUCCESS:
@@ -87,10 +100,10 @@ void fence_op_end(struct qd_peer *m, enum qd_fence_result result)
 
 		/* That cannot be recorded if no block has been read, and must not be repeated. */
 		if (!m->block_valid)
-			m->fence_op = QD_FENCE_OP_UNDEFINED;
+			m->op.stage = QD_STAGE_UNDEFINED;
 		break;
 	case QD_FENCE_UNDEFINED:
-		m->fence_op = QD_FENCE_OP_UNDEFINED;
+		m->op.stage = QD_STAGE_UNDEFINED;
 		break;
 	case QD_FENCE_NONE:
 	case QD_FENCE_FAILED:
@@ -98,11 +111,14 @@ void fence_op_end(struct qd_peer *m, enum qd_fence_result result)
 	}
 }
 
-/* A target loses power, and so is no longer separated, before its operation ends. */
+/* A target loses power, and so is no longer separated, before its operation ends. Without Pacemaker,
+ * nothing else shows that fence_qdisk is at work. */
 bool daemon_is_fencing(const struct qd_state *s)
 {
 	for_each_node (id, peers(s)) {
-		if (qd_peer_being_fenced(peer_of(s, id)))
+		const struct qd_peer *m = peer_of(s, id);
+
+		if (qd_peer_being_fenced(m) || (m->op.caller_ms && !s->means.has_cib))
 			return true;
 	}
 	return false;
@@ -124,12 +140,12 @@ uint64_t fence_pause_ms(uint32_t attempts)
 
 void fence_state_restart(struct qd_peer *m, const struct qd_block *b)
 {
-	m->fence_op = QD_FENCE_OP_IDLE;
-	m->fence_attempts = 0;
-	m->fence_next_ms = 0;
-	fence_request_drop(m);
-	m->evict_next_tick = false;
-	m->notice_reports_fencing = false;
+	m->op.stage = QD_STAGE_IDLE;
+	m->op.task_counts = false;
+	m->op.attempts = 0;
+	m->op.next_ms = 0;
+	m->op.evict_next_tick = false;
+	m->notice_reports_fencing = m->notice_reports_cut_off = false;
 	witness_forget(m);
 	m->survived_fencing &= !(b->ext.flags & QD_EXT_BOOTED);
 

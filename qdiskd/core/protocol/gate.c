@@ -14,6 +14,7 @@ void qd_step_observe(struct qd_state *s, const struct qd_input *in, struct qd_ac
 	out->want_immediate_cycle = false;
 	if (s->finished)
 		return;
+	pause_note(s, in->now_ms);
 	qd_guard_allow_outage_mode(&s->guard,
 				   s->params.outage_mode && !in->fencing.may_leave_running);
 	qd_guard_observe_corosync(&s->guard, &s->params, &in->cs, in->now_ms);
@@ -52,9 +53,6 @@ static void verdict_apply(struct qd_state *s, enum qd_guard_verdict verdict, str
 		break;
 	case QD_GUARD_KILL_STALE:
 		kill_local_corosync(s, QD_LOGMSG_STALE_VOTE, out);
-		break;
-	case QD_GUARD_KILL_LATE:
-		kill_local_corosync(s, QD_LOGMSG_LATE_VOTE, out);
 		break;
 	case QD_GUARD_KILL_STALLED:
 		kill_local_corosync(s, QD_LOGMSG_STALLED_VOTE, out);

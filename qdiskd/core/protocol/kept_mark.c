@@ -4,7 +4,7 @@
  * A mark may expire only on the assumption that its node has withdrawn the vote by then. A paused node
  * cannot do that, and is still quorate when it resumes. The guard therefore keeps the mark of a node that
  * can be power-fenced, until it has been. That wait has no time limit, so a mark may stand in the way
- * only of a node that will do the fencing. See qdisk-protocol(7), "Voting mark". */
+ * only of a node that will do the fencing. See doc/protocol.txt, "Voting mark". */
 #include "internal.h"
 
 /* A watchdog stops a stalled node without any help, also if the fence device fails. */
@@ -22,7 +22,7 @@ static bool may_be_power_fenced(const struct qd_state *s, const struct qd_input 
 
 	if (!m->readable || peer_has_shut_down(m))
 		return false;
-	if (m->fence_op == QD_FENCE_OP_UNDEFINED || peer_fabric_fenced(m))
+	if (m->op.stage == QD_STAGE_UNDEFINED || peer_fabric_fenced(m))
 		return false;
 	return m->heartbeat_seen || in->fencing.startup == QD_STARTUP_FENCES;
 }

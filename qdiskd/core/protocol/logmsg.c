@@ -52,7 +52,7 @@ static const char *logmsg_template(const struct qd_logmsg *msg)
 }
 
 static const char *const reason_texts[QD_REASON_COUNT] = {
-#define REASON(id, text) text,
+#define REASON(id, text) (text),
 #include "qd_logmsg_list.h"
 #undef REASON
 };
@@ -145,26 +145,24 @@ const char *qd_fence_reason_text(enum qd_fence_reason reason)
 const char *qd_fence_status_text(enum qd_fence_status status)
 {
 	static const char *const texts[] = {
-		[QD_FENCE_STATUS_ALLOWED] = "the node can be fenced",
+		[QD_FENCE_STATUS_ALLOWED] = "the node has not been fenced",
 		[QD_FENCE_STATUS_DONE] = "the node has been fenced",
 		[QD_FENCE_STATUS_FABRIC_FENCED] =
 			"the node has been fenced, but may still be running",
+		[QD_FENCE_STATUS_REBOOTED] = "the node has rebooted since fencing was requested",
+		[QD_FENCE_STATUS_PERHAPS_REBOOTED] =
+			"the node appears to have rebooted; waiting for its heartbeats",
 		[QD_FENCE_STATUS_IN_PROGRESS] = "the node is being fenced",
-		[QD_FENCE_STATUS_MASTER_FENCES] =
-			"the master has evicted the node and is responsible for fencing it",
-		[QD_FENCE_STATUS_NOT_MASTER] =
-			"only the master can fence, and this node is not the master",
-		[QD_FENCE_STATUS_NO_MASTER] = "no master has been elected yet",
+		[QD_FENCE_STATUS_MASTER_FENCES] = "the master is fencing the node",
 		[QD_FENCE_STATUS_NO_QUORUM] =
-			"this node is not quorate, is stopping, or has recently missed heartbeats",
+			"this node is not quorate, or has recently missed heartbeats",
 		[QD_FENCE_STATUS_NO_SUCH_NODE] = "no such node in this cluster",
 		[QD_FENCE_STATUS_SELF] =
 			"a node cannot fence itself; run the command on another node",
-		[QD_FENCE_STATUS_UNSEEN] =
-			"the node's slot on the quorum disk has not been read yet",
 		[QD_FENCE_STATUS_OFF] =
 			"fencing by qdiskd is disabled; see the setting 'fence' in qdisk(5)",
-		[QD_FENCE_STATUS_UNDEFINED] = "no fence method is configured for the node",
+		[QD_FENCE_STATUS_UNDEFINED] =
+			"cluster.conf has no fence method for the node that qdiskd may use; define one, or configure another fence device in Pacemaker",
 		[QD_FENCE_STATUS_TURN_OVER] =
 			"this partition has not fenced in time, so another partition gets its turn",
 	};

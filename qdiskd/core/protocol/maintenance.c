@@ -7,7 +7,7 @@
  *
  * An "order" is an administrator's command to begin or end a maintenance window. Each order gets a
  * number, and the nodes pass the one with the highest number on in their blocks. See
- * qdisk-protocol(7), "Maintenance".
+ * doc/protocol.txt, "Maintenance".
  */
 #include "internal.h"
 
@@ -142,6 +142,9 @@ static uint64_t without_disk_since_ms(const struct qd_state *s, const struct qd_
 				    ? m->last_heartbeat_ms
 				    : s->maintenance.until_ms;
 
+	/* While this node lacked the disk too, the peer was no worse off. */
+	if (s->storage.own_outage_ms > since_ms)
+		since_ms = s->storage.own_outage_ms;
 	return s->suspension.end_ms > since_ms ? s->suspension.end_ms : since_ms;
 }
 

@@ -2,7 +2,7 @@
 /* Withhold the vote while the only switch restarts.
  *
  * A request to fence would keep retrying, and reset a healthy node when the network returns. All nodes
- * run this, because any may become master. See qdisk-protocol(7), "If all nodes lose the network". */
+ * run this, because any may become master. See doc/protocol.txt, "If all nodes lose the network". */
 #include "internal.h"
 
 /* The longest wait for the network once a node has carrier again. It covers the start of a switch,

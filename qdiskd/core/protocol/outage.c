@@ -6,7 +6,7 @@
  * (qdiskd/core/guard/outage.c), so safety depends on nothing in this file. It decides when this
  * node announces outage mode, and when it casts the vote on that basis.
  * qdiskd/core/protocol/race_order.c decides which node of a pair fences first. See
- * qdisk-protocol(7), "Outage mode". */
+ * doc/protocol.txt, "Outage mode". */
 #include "internal.h"
 
 static bool is_pair(const struct qd_state *s)
@@ -67,6 +67,48 @@ uint32_t outage_flags(const struct qd_state *s, const struct qd_input *in)
 	return 0;
 }
 
+/* ---- Readiness without the disk ---- */
+
+static enum qd_readiness readiness_of(const struct qd_state *s, bool disk_failed)
+{
+	if (!disk_failed || is_pair(s))
+		return QD_READINESS_UNSTATED;
+	if (qd_outage_mode_possible(s))
+		return QD_READINESS_READY;
+	return qd_guard_needs_consent(&s->guard, &s->params) ? QD_READINESS_ASKS
+							     : QD_READINESS_UNREADY;
+}
+
+/* A fencing ends the doubt that a consent begins, so none that is older may be reported afterward. The
+ * node may have booted since it lost power. */
+static qd_mask consent_give(struct qd_state *s)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, s->cs.asking & peers(s)) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		nodes |= qd_peer_being_fenced(m) || m->op.caller_ms ? 0 : qd_bit(id);
+	}
+	nodes = qd_guard_consent(&s->guard, &s->params, nodes);
+	for_each_node (id, nodes)
+		witness_forget(peer_mut(s, id));
+	return nodes;
+}
+
+void outage_complete_message(struct qd_state *s, struct qd_liveness_msg *msg)
+{
+	msg->readiness = readiness_of(s, msg->disk_failed);
+	msg->consents = consent_give(s);
+	if (msg->consents || msg->readiness == QD_READINESS_ASKS)
+		msg->ring = s->cs.ring;
+}
+
+qd_mask qd_doubted_peers(const struct qd_state *s)
+{
+	return qd_guard_doubted(&s->guard, &s->params) & ~s->cs.members;
+}
+
 /* ---- The vote ---- */
 
 bool outage_votes(const struct qd_state *s, uint64_t now_ms)
@@ -104,8 +146,11 @@ bool disk_is_lost(const struct qd_state *s)
 
 bool qd_needs_first_hand_news(const struct qd_state *s, uint32_t id)
 {
-	if (!is_pair(s) || !qd_has(peers(s) & ~s->cs.members, id))
+	if (!qd_has(peers(s) & ~s->cs.members, id))
 		return false;
+	if (!is_pair(s))
+		return !disk_is_lost(s) && qd_has(qd_doubted_peers(s), id) &&
+		       qd_has(qd_outage_blockers(s), id);
 	if (qd_has(qd_outage_blockers(s), id))
 		return true;
 	return disk_is_lost(s) && !qd_has(s->guard.outage.stopped, id);
@@ -125,10 +170,9 @@ void outage_apply_corosync(struct qd_state *s, const struct qd_corosync *cs)
 	for_each_node (id, cs->members & peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		s->outage.rejoined |= qd_bit(id) & ~s->cs.members;
 		fence_success_forget(m);
 		witness_forget(m);
-		m->fence_next_ms = m->fence_attempts = 0;
+		m->op.next_ms = m->op.attempts = 0;
 	}
 }
 
@@ -162,8 +206,15 @@ static void blockers_log(struct qd_state *s, struct qd_actions *out)
 	s->outage.logged = blockers;
 }
 
+static void consent_log(const struct qd_state *s, struct qd_actions *out)
+{
+	if (s->guard.consent.received && s->liveness.msg.readiness == QD_READINESS_ASKS)
+		logmsg_add(out, QD_LOGMSG_OUTAGE_CONSENT, s->params.node_id, 0, 0);
+}
+
 void outage_step(struct qd_state *s, struct qd_actions *out)
 {
+	consent_log(s, out);
 	mode_update(s, out);
 	blockers_log(s, out);
 }

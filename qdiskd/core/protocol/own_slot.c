@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* This node's own slot. Checks the slot before every write, to detect evictions, stale reads and
- * duplicate node IDs, and builds the status block that is written to it. See qdisk-protocol(7),
+ * duplicate node IDs, and builds the status block that is written to it. See doc/protocol.txt,
  * "Local slot". */
 #include "internal.h"
 
@@ -30,7 +30,7 @@ static bool eviction_applies(const struct qd_state *s, const struct qd_slot *slo
 /* Obey an eviction. No rule relies on the victim's reset, so a node that has not been configured to
  * reset itself only starts over. So does the winner of a pair, which has fenced its evictor and may be
  * running the services. The evictor gets no vote apart from it until it writes again; see
- * qdisk-proof(7), "The evicted winner of a pair".
+ * doc/proof.txt, "The evicted winner of a pair".
  *
  * The exception is a node that has been reported as fenced, because its services may be running
  * elsewhere too. After storage fencing, rejoining would get it unfenced with those services. After a
@@ -188,6 +188,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 			 QD_EXT_HONORS_LEASE | (is_sole_survivor(s) ? QD_EXT_SURVIVOR_LEASE : 0u) |
 			 (s->booted ? QD_EXT_BOOTED : 0u) | outage_flags(s, in) |
 			 (s->starting.was_quorate ? QD_EXT_WAS_QUORATE : 0u) | s->partition.results,
+		.corosync_gone_ms = proof_corosync_gone_ms(s, in->now_ms),
 		.successor = s->stop.leaving ? s->stop.successor : s->partition.successor,
 		.notices = notices_to_publish(s),
 		.last_quorate = s->starting.to_write,
@@ -201,9 +202,17 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 	};
 	memcpy(ext->node_name, s->params.node_name, sizeof(ext->node_name));
 	memcpy(ext->version, version, sizeof(ext->version));
-	ext->flags |= fencing_input_flags(in) | turn_flags(s, in);
+	ext->flags |= fencing_input_flags(in) | turn_flags(s, in) | methods_flags(s);
 	ext->flags |= s->fence_first.nodes ? QD_EXT_FENCES_FIRST : 0u;
 	ext->flags |= s->params.rejoins ? QD_EXT_REJOINS : 0u;
+}
+
+/* A test message normally returns within milliseconds. Reporting those would make the peers keep each
+ * other testing. */
+static bool test_is_overdue(const struct qd_state *s, uint64_t now_ms)
+{
+	return s->cs.test_sent_ms &&
+	       now_ms >= s->cs.test_sent_ms + s->params.timings.interval_ms / 2;
 }
 
 void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -223,6 +232,7 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		.writer_id = s->params.node_id,
 		.wall_s = in->wall_s,
 		.state = s->stop.leaving ? QD_STATE_NONE : s->role,
+		.flags = test_is_overdue(s, in->now_ms) ? QD_BLOCK_TEST_PENDING : 0,
 		/* Like CMAN, record a score of 0/0 if there are no heuristics. */
 		.score = (uint16_t)(scored ? s->ranking.score : 0),
 		.score_max = (uint16_t)(scored ? s->ranking.score_max : 0),

@@ -2,7 +2,7 @@
 /* Choose the partition that keeps quorum when the network fails.
  *
  * When corosync's traffic stalls while all nodes keep writing heartbeats, each node probes its
- * surroundings (qdiskd/daemon/probe.c) and records the results in its block. The probes check
+ * surroundings (qdiskd/core/protocol/prober.c) and records the results in its block. The probes check
  * a peer's fence device, the network and Pacemaker. Corosync needs several seconds to form the new
  * membership. At that moment, and before it casts the vote there, the master ranks the partitions.
  * If another partition ranks higher, the master steps down and names a successor, whose partition
@@ -19,7 +19,7 @@
  *
  * Only the master decides, so the nodes need not agree on the ranking. This file affects who is
  * elected and nothing else: the voting marks alone keep two partitions from being quorate.
- * See qdisk-protocol(7), "Partitions". */
+ * See doc/protocol.txt, "Partitions". */
 #include "internal.h"
 
 /* Traffic counts as stalled when a test message has been under way for this fraction of the token
@@ -76,7 +76,7 @@ static void probes_begin(struct qd_state *s, qd_mask members, struct qd_actions 
 	p->ring = s->cs.ring;
 	p->probe_id++;
 	p->probe_target = probe_target(p->nodes, s->params.node_id);
-	p->had_turn = false;
+	p->had_turn = p->lost_services = false;
 	logmsg_add(out, QD_LOGMSG_PROBING, p->probe_target, 0, 0);
 }
 
@@ -96,6 +96,18 @@ bool qd_traffic_stalled(const struct qd_state *s, uint64_t now_ms)
 	return s->cs.test_sent_ms && !s->cs.syncing && now_ms >= s->cs.test_sent_ms + stall_ms(s);
 }
 
+bool qd_traffic_test_wanted(const struct qd_state *s)
+{
+	for_each_node (id, s->cs.members & s->up & peers(s)) {
+		const struct qd_block *b = &peer_of(s, id)->block;
+
+		if (qd_has(s->cs.announced.old, id) ||
+		    (b->has_ext && (b->flags & QD_BLOCK_TEST_PENDING)))
+			return true;
+	}
+	return false;
+}
+
 /* A dead node stalls the traffic too. Probing would then only get in the way of its fencing. */
 static bool all_members_write_heartbeats(const struct qd_state *s)
 {
@@ -108,6 +120,12 @@ static bool all_members_write_heartbeats(const struct qd_state *s)
 			return false;
 	}
 	return eligible != 0;
+}
+
+/* Return true if Pacemaker's policy leaves the services running without quorum: freeze or ignore. */
+static bool services_outlast_quorum(const struct qd_state *s, const struct qd_input *in)
+{
+	return in->probe.progress.freezes || (s->means.joined && !s->means.needs_quorum);
 }
 
 static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -130,6 +148,11 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 			     : 0;
 	if (p->nodes && p->had_turn)
 		p->results |= QD_EXT_FENCING_FAILS;
+
+	/* Pacemaker starts no service again while a node is unfenced. */
+	p->lost_services |= p->separated && !s->cs.quorate && !services_outlast_quorum(s, in);
+	if (p->lost_services)
+		p->results &= ~(uint32_t)QD_EXT_SERVING;
 }
 
 /* Return true if the wait in qdiskd/core/protocol/network_wait.c is available.
@@ -369,6 +392,19 @@ static qd_mask partitions_with(const struct qd_state *s, uint32_t flag)
 	return found;
 }
 
+/* Return the separated nodes whose partition has passed the probe of a fence device outside it. */
+static qd_mask partitions_with_device(const struct qd_state *s)
+{
+	qd_mask found = 0;
+
+	for_each_node (id, s->partition.separated) {
+		const qd_mask members = partition_of(s, id);
+
+		found |= reaches_outside_device(s, members, members & s->up) ? qd_bit(id) : 0;
+	}
+	return found;
+}
+
 /* Return true if the partition can neither fence nor serve, because it has no network at all. Several
  * nodes that have formed a membership do have one, whatever their probes have found before. */
 static bool is_unplugged(const struct qd_state *s, qd_mask members)
@@ -411,7 +447,14 @@ uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool 
 	/* A majority would keep quorum without a quorum disk. It gives way only for the sake of
 	 * services that it cannot recover. */
 	if (is_majority(s, node_votes(&s->params, own)))
-		candidates &= serves ? 0 : serving;
+		candidates &= serves ? 0 : serving | partitions_with_device(s);
+
+	/* The other side has already lost a node, so only services that are out of reach justify more
+	 * resets. */
+	if (s->partition.has_fenced && keeps_services(s, own, /* can_fence */ true))
+		return 0;
+	if (s->partition.has_fenced)
+		candidates &= partitions_with_device(s) & ~serving;
 
 	/* Pacemaker starts no service while a node is unfenced. Services that the loss of quorum
 	 * stops would thus be lost if the other partition could not fence either. */
@@ -540,8 +583,10 @@ void partition_step(struct qd_state *s, const struct qd_input *in, struct qd_act
 		return;
 	}
 	left = separated_update(s, in->probe.progress.unfenced);
+
+	/* No stall was noticed, or this incarnation has begun since. */
 	if (!p->nodes && (p->separated & eligible_peers(s)))
-		probes_begin(s, p->members | p->separated, out); /* no stall was noticed */
+		probes_begin(s, s->cs.members | p->members | p->separated, out);
 
 	/* A new member shows that the network has changed, so fencing may succeed now. */
 	if (s->cs.members & ~p->members) {

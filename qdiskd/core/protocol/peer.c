@@ -3,7 +3,7 @@
  * incarnations and evictions, and whether the peer is up or has timed out.
  *
  * A timeout alone does not get a peer evicted; qdiskd/core/protocol/failure_detector.c decides
- * that. See qdisk-protocol(7), "Peer states". */
+ * that. See doc/protocol.txt, "Peer states". */
 #include "internal.h"
 
 /* A peer has stopped writing when it has missed this many heartbeats, for at least this long. A
@@ -68,7 +68,7 @@ bool peer_may_vote(const struct qd_state *s, const struct qd_peer *m)
 static void peer_new_incarnation(struct qd_peer *m, uint32_t id, const struct qd_block *b,
 				 struct qd_actions *out)
 {
-	const bool unsuccessful = m->fence_attempts && !peer_fenced(m) && !peer_fabric_fenced(m);
+	const bool unsuccessful = m->op.attempts && !peer_fenced(m) && !peer_fabric_fenced(m);
 
 	if (m->up)
 		logmsg_add(out, QD_LOGMSG_NODE_DOWN, id, 0, 0);
@@ -94,6 +94,14 @@ static void peer_record_heartbeat(struct qd_peer *m, const struct qd_block *b, u
 	if (m->heartbeats_until_trusted)
 		m->heartbeats_until_trusted--;
 	m->last_heartbeat_ms = m->last_alive_ms = now_ms;
+
+	/* A request to fence outlives its sender, whose successor does not know of it. */
+	if (b->ext.flags & QD_EXT_REQUESTS) {
+		m->requests_ms = now_ms;
+		m->requests_incarnation = b->incarnation;
+	} else if (b->incarnation == m->requests_incarnation) {
+		m->requests_ms = 0;
+	}
 
 	/* The previous read did not show this heartbeat, so it was written after that read
 	 * began. */
@@ -167,6 +175,17 @@ static void peer_apply_notice(struct qd_state *s, uint32_t id,
 		peer_record_off(s, id);
 	eviction_record_notice(m, fenced);
 	m->notice_reports_fencing |= notice->reported_fenced;
+	m->notice_reports_cut_off |= notice->cut_off;
+}
+
+/* Record when the incarnation in this block was first read, and when it began if it followed a boot. */
+static void incarnation_date(struct qd_peer *m, const struct qd_block *b, uint64_t now_ms)
+{
+	const uint64_t age_ms = b->ext.heartbeat_seq * b->ext.interval_ms;
+
+	m->incarnation_ms = now_ms;
+	if (b->ext.flags & QD_EXT_BOOTED)
+		m->boot_ms = age_ms < now_ms ? now_ms - age_ms : 0;
 }
 
 /* Process a valid block that the peer wrote itself. */
@@ -198,13 +217,13 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 		/* A new heartbeat proves that a successful fencing did not stop the peer, unless
 		 * the heartbeat may have been written before the fencing. That is possible in two
 		 * cases: this is the first good read of the slot after this node's own timeout, or
-		 * the peer was fenced on request while running, and its agent succeeded only a
+		 * the peer was fenced while running, and its agent succeeded only a
 		 * moment ago. */
 		if (peer_fenced(m) && m->tick_known && m->read_ms >= s->self.start_ms &&
-		    !m->evict_next_tick)
+		    !m->op.evict_next_tick)
 			fence_disproved(s, id, in->now_ms);
 		/* An administrator can unfence a running node that is not evicted at any time. */
-		if (peer_fabric_fenced(m) && !peer_evicted(m) && !m->evict_next_tick)
+		if (peer_fabric_fenced(m) && !peer_evicted(m) && !m->op.evict_next_tick)
 			m->fabric_fenced_incarnation = 0;
 		peer_record_heartbeat(m, b, in->now_ms);
 	}
@@ -218,7 +237,7 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 	if (m->block_valid && qd_has(b->ext.notices & ~m->block.ext.notices, s->params.node_id))
 		s->own.eviction_read_ms = in->now_ms;
 	if (!same_incarnation)
-		m->incarnation_ms = in->now_ms;
+		incarnation_date(m, b, in->now_ms);
 	m->block_valid = true;
 	m->block = *b;
 	m->read_ms = in->cycle_start_ms;
@@ -340,6 +359,10 @@ static void peer_check_timeout(struct qd_state *s, uint32_t id, const struct qd_
 	uint32_t limit = m->missed ? peer_miss_limit(m, &s->params) : 0;
 	bool active = peer_is_active(m);
 
+	/* A daemon that starts after the peer has lost its storage never sees it write. The peer's
+	 * report shows just as well that its block is no leftover. */
+	if (qd_has(s->storage.lost, id) && m->missed && peer_heartbeat_expired(s, m, limit, in))
+		m->heartbeat_seen = true;
 	if (m->missed == 0) {
 		m->timed_out = false;
 	} else if (active && m->heartbeat_seen && !m->timed_out &&

@@ -5,7 +5,7 @@
  * the nodes need not be configured alike. A node must never allow itself more time than a peer
  * may have read. It therefore enforces shorter timings immediately, and longer ones only after
  * it has read them back from its slot. Waits that involve several nodes, such as elections,
- * follow the slowest one. See qdisk-protocol(7), "Advertised timings". */
+ * follow the slowest one. See doc/protocol.txt, "Advertised timings". */
 #include "internal.h"
 
 static uint32_t larger(uint32_t a, uint32_t b)

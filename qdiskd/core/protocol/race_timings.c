@@ -3,7 +3,7 @@
  *
  * All use the longest values that any of them has announced. A node's own values count only once their
  * announcement has returned, so that a reload changes the rounds of both nodes of a pair, or of neither.
- * See qdisk-protocol(7), "Outage mode". */
+ * See doc/protocol.txt, "Outage mode". */
 #include "internal.h"
 
 static void at_least(uint32_t *ms, uint32_t other_ms)

@@ -5,7 +5,7 @@
  * node, so a heuristic that fails on all nodes does not stop the cluster. Here "running" means
  * QD_STATE_RUN or QD_STATE_MASTER; a node that steps down keeps writing heartbeats in
  * QD_STATE_NONE, and may keep the vote; see keeps_vote(). These ranks are separate from the ranking
- * of partitions in qdiskd/core/protocol/partition.c. See qdisk-protocol(7), "Score" and "Startup".
+ * of partitions in qdiskd/core/protocol/partition.c. See doc/protocol.txt, "Score" and "Startup".
  */
 #include "internal.h"
 #include "qd_score.h"
@@ -165,8 +165,10 @@ bool node_lists_disagree(const struct qd_state *s, uint64_t now_ms)
 		    qd_guard_expiry_wait_ms(&s->guard, &s->params, id))
 			continue;
 
-		/* The peer may not know of this node. */
-		if (!qd_has(b->online | b->ext.members, s->params.node_id))
+		/* The peer may not know of this node. One that has it in its configuration may have
+		 * fallen silent before it could list it. */
+		if (!qd_has(b->online | b->ext.members, s->params.node_id) &&
+		    (peer_still_writes(s, m) || !qd_has(b->ext.nodes, s->params.node_id)))
 			return true;
 
 		/* The peer sees a node that this node does not know of. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Schedules the heuristics and turns their results into a score. The daemon runs the programs;
- * this file performs no I/O. See qdisk-protocol(7), "Heuristics". */
+ * this file performs no I/O. See doc/protocol.txt, "Heuristics". */
 #include "internal.h"
 #include "qd_score.h"
 

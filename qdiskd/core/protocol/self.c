@@ -42,17 +42,6 @@ uint64_t qd_heartbeat_age_ms(const struct qd_state *s, uint64_t now_ms)
 	return now_ms > heartbeat_age_origin_ms(s) ? now_ms - heartbeat_age_origin_ms(s) : 0;
 }
 
-/* Ticks cause steps even while the disk hangs, and the engine skips at most one of them. */
-void pause_note(struct qd_state *s, uint64_t now_ms)
-{
-	const uint64_t gap_ms = s->pause.step_ms ? now_ms - s->pause.step_ms : 0;
-
-	if (2 * gap_ms > 5 * (uint64_t)s->params.timings.interval_ms &&
-	    2 * gap_ms >= s->enforced.withdraw_timeout_ms)
-		s->pause.resumed_ms = now_ms;
-	s->pause.step_ms = now_ms;
-}
-
 /* A disk that works gives a resumed daemon its next heartbeat within two intervals. */
 enum qd_lapse_cause lapse_cause(const struct qd_state *s)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Clean shutdown. The daemon withdraws the vote, unregisters the quorum device and only then
  * writes its shutdown record, on which a successor may take over immediately. See
- * qdisk-protocol(7), "Shutdown". */
+ * doc/protocol.txt, "Shutdown". */
 #include "internal.h"
 
 /* The daemon exits after this time even if the disk or corosync holds up the shutdown. */

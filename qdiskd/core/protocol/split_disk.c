@@ -5,7 +5,7 @@
  *
  * The symptom is a member that reports a working disk while its heartbeats do not appear here.
  * This node then withholds its vote until the heartbeats appear, the member is fenced, or its
- * daemon has ended. See qdisk-protocol(7), "Split disk". */
+ * daemon has ended. See doc/protocol.txt, "Split disk". */
 #include "internal.h"
 
 /* For this many consecutive ticks the peer must report a working disk. A node that was stalled

@@ -9,7 +9,7 @@
  *
  * The node does not self-fence. The other partition fences it if it can. If it cannot, it cannot
  * recover this node's services either, and a reset would only stop them.
- * See qdisk-protocol(7), "Stale view". */
+ * See doc/protocol.txt, "Stale view". */
 #include "internal.h"
 
 /* Ring IDs need not be compared. Corosync reports a view only after all its members have installed

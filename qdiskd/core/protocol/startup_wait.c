@@ -14,7 +14,7 @@
  *     that have not met cannot be compared.
  *
  * This file only withholds votes and fencing, so the vote guard does not depend on it. See
- * qdisk-protocol(7), "Startup wait". */
+ * doc/protocol.txt, "Startup wait". */
 #include "internal.h"
 
 /* Return the members, without those that have since been seen in a newer membership elsewhere. Corosync
@@ -142,9 +142,11 @@ static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_in
 
 /* Return the nodes whose confirmation counts. While the wait lasts, Pacemaker must still know of it too.
  * Afterward, this node may have fenced them itself, which must not begin another wait. */
-static qd_mask confirmed_nodes(const struct qd_state *s, const struct qd_input *in)
+static qd_mask confirmed_nodes(const struct qd_state *s)
 {
-	return s->starting.confirmed & ~(s->starting.awaited ? in->fencing.forgotten : 0);
+	const qd_mask forgotten = s->starting.told & s->means.unclean;
+
+	return s->starting.confirmed & ~(s->starting.awaited ? forgotten : 0);
 }
 
 /* Return the peers whose slots were last written by CMAN's qdiskd. They cannot join this corosync
@@ -167,7 +169,7 @@ static qd_mask cman_nodes(const struct qd_state *s)
 static void spared_update(struct qd_state *s, const struct qd_input *in)
 {
 	const qd_mask present = present_members(s);
-	const qd_mask absent = peers(s) & ~present & ~confirmed_nodes(s, in) & ~cman_nodes(s);
+	const qd_mask absent = peers(s) & ~present & ~confirmed_nodes(s) & ~cman_nodes(s);
 
 	if (!s->params.startup_fence_delay_ms || in->fencing.startup == QD_STARTUP_NOTHING_FENCES)
 		return;
@@ -193,6 +195,13 @@ static bool pacemaker_starts_without_majority(const struct qd_state *s, const st
 	return qd_count(s->params.nodes) != 2 && !qd_is_majority(s->cs.members, s->params.nodes);
 }
 
+/* Reset the absence timers of these peers, so that the next wait for them starts from zero. */
+static void absences_end(struct qd_state *s, qd_mask nodes)
+{
+	s->starting.confirmed &= ~(s->starting.tracked & nodes);
+	s->starting.tracked &= ~nodes;
+}
+
 /* Record that this node is quorate, or make it a starting node again. */
 static void quorum_track(struct qd_state *s, const struct qd_input *in)
 {
@@ -200,7 +209,7 @@ static void quorum_track(struct qd_state *s, const struct qd_input *in)
 		s->starting.was_quorate |= s->cs.connected && s->cs.quorate;
 	} else if (s->starting.was_quorate) {
 		s->starting.was_quorate = false;
-		s->starting.tracked = 0;
+		absences_end(s, peers(s));
 	}
 }
 
@@ -212,25 +221,30 @@ static void corosync_track(struct qd_state *s)
 	if (cs->connected ? cs->instance != s->starting.instance : cs->process_exited) {
 		s->starting.instance = cs->instance;
 		s->starting.was_quorate = s->starting.joined = s->starting.data_accepted = false;
-		s->starting.tracked = 0;
+		absences_end(s, peers(s));
 	}
 	s->starting.joined |= (peers(s) & ~cs->members) == 0;
 }
 
-/* Restart the wait for a peer whenever it is a member or has a new incarnation. */
+/* Restart the wait for a peer whenever it is a member or has a new incarnation. A fencing that precedes
+ * the first membership counts for the wait that begins with it. */
 static void absences_track(struct qd_state *s, uint64_t now_ms)
 {
+	const qd_mask absent = s->cs.members ? peers(s) & ~s->cs.members : 0;
+
+	absences_end(s, ~absent);
+	s->starting.confirmed &= ~s->cs.members;
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		if (qd_has(s->starting.tracked, id) &&
-		    m->absent_incarnation == m->block.incarnation)
+		if (m->absent_incarnation != m->block.incarnation)
+			s->starting.confirmed &= ~qd_bit(id);
+		else if (qd_has(s->starting.tracked, id))
 			continue;
 		m->absent_since_ms = now_ms;
 		m->absent_incarnation = m->block.incarnation;
-		s->starting.confirmed &= ~qd_bit(id);
 	}
-	s->starting.tracked = s->cs.members ? peers(s) & ~s->cs.members : 0;
+	s->starting.tracked = absent;
 }
 
 void startup_wait_update(struct qd_state *s, const struct qd_input *in)

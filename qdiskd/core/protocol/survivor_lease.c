@@ -7,7 +7,7 @@
  * QD_EXT_SURVIVOR_LEASE in its block while it is alone. Each such block is a lease during which the
  * master keeps its vote without the disk. This is safe because a node that starts in the meantime
  * finds the flag, and adds the length of the lease to its wait for the master's voting mark. See
- * qdisk-protocol(7), "Survivor lease".
+ * doc/protocol.txt, "Survivor lease".
  */
 #include "internal.h"
 

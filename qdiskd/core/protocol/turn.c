@@ -9,16 +9,17 @@
  *      canceled. No other partition can get the vote meanwhile, so two sides never fence each other.
  *   3. The master names a successor and steps down.
  *
- * Once an operation has succeeded, even in step 2, the partition casts the vote and its turn has no
- * limit. A partition that could not fence because its network was away gets its turn back. No turn
- * begins while no node has a network; see network_wait.c. Like the ranking, this file only affects who
- * is elected and when. See qdisk-protocol(7), "If fencing fails". */
+ * Once an operation has succeeded, even in step 2, the partition casts the vote, and only a failure ends
+ * its turn. A partition that could not fence because its network was away gets its turn back; see
+ * used_turn.c. No turn begins while no node has a network; see network_wait.c. Like the ranking, this
+ * file only affects who is elected and when. See doc/protocol.txt, "If fencing fails". */
 #include "internal.h"
 
 /* Pacemaker may still send a request for this long after corosync has reported the loss of quorum. */
 #define LAST_REQUEST_MS 1000u
 
-/* A target that has missed more heartbeats than this is in no position to become master. */
+/* A target that has missed more heartbeats than this is in no position to become master, so the request
+ * must not hold back a third node. */
 #define TARGET_MISSES_MAX 2u
 
 /* Return the separated nodes that ought to be fenced. Without Pacemaker, the daemon fences a running
@@ -102,51 +103,6 @@ static void turn_pass(struct qd_state *s, uint32_t successor, const struct qd_in
 	logmsg_add(out, QD_LOGMSG_TURN_PASSED, successor, 0, 0);
 }
 
-/* ---- A used turn ---- */
-
-/* Every member of a partition that has had its turn keeps probing, because only some probe the device
- * of a node outside it. */
-static void probes_repeat(struct qd_state *s, uint64_t now_ms)
-{
-	struct qd_partition *p = &s->partition;
-
-	p->probes_again = qd_has(p->separated, p->probe_target) && !daemon_is_fencing(s) &&
-			  !qd_has(s->cs.members, s->master) && !(p->results & QD_EXT_CAN_FENCE) &&
-			  (partition_nodes_with(s, QD_EXT_FENCING_FAILS) & s->cs.members);
-	if (!p->probes_again || now_ms < p->next_probe_ms)
-		return;
-	p->next_probe_ms = now_ms + QD_PROBE_PERIOD_MS;
-	s->outage.probe_id++;
-}
-
-/* Return true if this partition can fence now, and its fence device or its gateway was silent during its
- * turn. Services that still reach their gateway are left alone. */
-static bool deserves_new_turn(const struct qd_state *s)
-{
-	const struct qd_partition *p = &s->partition;
-	const uint32_t reach = partition_reach(s);
-
-	if (!p->had_turn || s->role == QD_STATE_MASTER)
-		return false;
-	if (!(reach & QD_EXT_CAN_FENCE) || !(reach & p->lacked))
-		return false;
-	return !(p->separated & partition_nodes_with(s, QD_EXT_SERVING) &
-		 partition_nodes_with(s, QD_EXT_GATEWAY_ANSWERS));
-}
-
-/* The network may be back for all nodes, so corosync first gets the time to merge the partitions. */
-static void turn_regain(struct qd_state *s, uint64_t now_ms)
-{
-	struct qd_partition *p = &s->partition;
-
-	if (!deserves_new_turn(s))
-		p->regain_ms = 0;
-	else if (!p->regain_ms)
-		p->regain_ms = now_ms + s->params.token_ms + s->params.consensus_ms;
-	else if (now_ms >= p->regain_ms)
-		p->had_turn = false;
-}
-
 /* ---- The interface ---- */
 
 /* Pacemaker's history can keep an operation whose originator has died, so that counts only for as long as
@@ -156,10 +112,11 @@ uint32_t turn_flags(const struct qd_state *s, const struct qd_input *in)
 	const struct qd_fence_progress *progress = &in->probe.progress;
 	const bool may_act = s->quorate_ms && in->now_ms < s->quorate_ms + progress->limit_ms;
 
-	for_each_node (id, peers(s) & ~s->cs.members) {
+	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
+		const bool matters = m->missed <= TARGET_MISSES_MAX || qd_count(peers(s)) == 1;
 
-		if (m->heartbeat_seen && m->missed <= TARGET_MISSES_MAX &&
+		if (m->heartbeat_seen && matters &&
 		    (qd_peer_being_fenced(m) || (may_act && qd_has(progress->pending, id))))
 			return QD_EXT_REQUESTS;
 	}
@@ -171,7 +128,7 @@ static void turn_begin(struct qd_state *s, uint64_t now_ms)
 {
 	s->turn.since_ms = now_ms;
 	for_each_node (id, s->fence_first.nodes)
-		peer_mut(s, id)->fence_next_ms = 0;
+		peer_mut(s, id)->op.next_ms = 0;
 }
 
 void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -182,8 +139,7 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 
 	if (s->cs.quorate)
 		s->quorate_ms = in->now_ms;
-	probes_repeat(s, in->now_ms);
-	turn_regain(s, in->now_ms);
+	used_turn_step(s, in->now_ms);
 	if (s->role != QD_STATE_MASTER || s->partition.successor || s->network_wait.active) {
 		*turn = (struct qd_turn){ 0 };
 		return;
@@ -193,7 +149,8 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 
 	/* A winner may have to fence one node at a time. A handover in between would let the remaining
 	 * losers reset the winners. */
-	if (!unfenced || s->partition.has_fenced) {
+	if (!unfenced ||
+	    (s->partition.has_fenced && !turn->failed && !in->probe.progress.has_failed)) {
 		*turn = (struct qd_turn){ .failed = turn->failed };
 		return;
 	}

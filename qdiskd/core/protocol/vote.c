@@ -4,7 +4,7 @@
  * In each step, this node does one of the following:
  *   - casts the vote;
  *   - leaves it unchanged, while this cycle's I/O is in flight;
- *   - holds it, while a master is being elected;
+ *   - holds it, while a master is being elected or knows a newer membership;
  *   - withdraws it;
  *   - delays its answer to a membership change, which corosync waits for in its sync phase.
  *
@@ -16,7 +16,7 @@
  * This file only makes requests. The vote guard (include/qd_guard.h) decides whether a cast is safe,
  * so a mistake here can cost quorum, but cannot make two partitions quorate. The rules below ask
  * the guard in advance, so that they can wait for its grant and report why there is none. See
- * qdisk-protocol(7), "Vote".
+ * doc/protocol.txt, "Vote".
  */
 #include "internal.h"
 
@@ -225,6 +225,19 @@ static bool master_in_other_partition(const struct qd_state *s)
 	       !qd_has(s->cs.members, s->master);
 }
 
+/* Return true if the master has recorded a membership with this node that corosync has yet to report here.
+ * The disk can be faster than that report. */
+static bool master_is_ahead(const struct qd_state *s)
+{
+	const struct qd_peer *m;
+
+	if (!qd_has(peers(s), s->master))
+		return false;
+	m = peer_of(s, s->master);
+	return m->block.ext.ring.seq > s->cs.ring.seq &&
+	       qd_has(m->block.ext.members, s->params.node_id);
+}
+
 /* Return true if a withdrawal could cost this node quorum. */
 static bool has_vote_to_keep(const struct qd_state *s)
 {
@@ -349,9 +362,9 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 		*reason = QD_REASON_IO_IN_FLIGHT;
 		return QD_VOTE_UNCHANGED;
 	}
-	if (cast_here && s->master_count == 0 && !s->fence_first.waits &&
+	if (cast_here && (s->master_count == 0 || master_is_ahead(s)) && !s->fence_first.waits &&
 	    try_hold_vote(s, in->now_ms)) {
-		*reason = QD_REASON_ELECTION;
+		*reason = s->master ? QD_REASON_ANSWER_DELAYED : QD_REASON_ELECTION;
 		return QD_VOTE_HELD;
 	}
 
@@ -423,53 +436,14 @@ static void vote_log(struct qd_state *s, enum qd_vote vote, enum qd_vote_reason 
 	logmsg_add(out, QD_LOGMSG_VOTE, s->params.node_id, vote, reason);
 }
 
-/* Return true if the daemon has started during a sync phase and must delay its answer. */
-static bool answer_waits_for_own_slot(struct qd_state *s, uint64_t now_ms)
-{
-	if (!cs_usable(&s->cs) || !sync_answer_pending(s))
-		return false;
-
-	/* Only this node's slot shows whether the previous daemon may have cast the vote, so it
-	 * must be read first. */
-	if (!s->cs.stale_cast_inherited || s->guard.slot.inherited)
-		return false;
-	return !answer_overdue(s, now_ms);
-}
-
-/* The limit is the longer of the token timeout and heartbeat_timeout, so that corosync is not
- * killed for a pause that the cluster would survive. Until the token times out, the other nodes
- * keep the stalled corosync as a member, and until heartbeat_timeout they would tolerate a pause of
- * this daemon too. Meanwhile the voting mark stays set and keeps other partitions waiting. */
-uint64_t stall_limit_ms(const struct qd_state *s)
-{
-	uint64_t heartbeat_timeout_ms = qd_heartbeat_timeout_ms(&s->params.timings);
-
-	return s->params.token_ms > heartbeat_timeout_ms ? s->params.token_ms
-							 : heartbeat_timeout_ms;
-}
-
-/* Return true if a stalled corosync must be killed, because this node's voting mark would otherwise
- * keep the other partitions waiting indefinitely. */
-static bool stalls_with_vote(struct qd_state *s, uint64_t now_ms)
-{
-	if (!s->cs.connected || !s->cs.stalled)
-		s->vote.stalled_ms = 0;
-	else if (s->vote.stalled_ms == 0)
-		s->vote.stalled_ms = now_ms;
-	if (!s->vote.stalled_ms || !qd_guard_voting(&s->guard))
-		return false;
-
-	/* No partition is waiting. That changes when the peer returns and this node releases it. */
-	if (qd_guard_unrivaled(&s->guard, &s->params))
-		return false;
-	return check_deadline(s, s->vote.stalled_ms + stall_limit_ms(s), now_ms);
-}
-
-/* Return true if this node's mark has just been written and must be read back to obtain a grant. */
+/* Return true if this node's mark has just been written and must be read back, to obtain a grant or
+ * to renew the mark after a pause. */
 static bool grant_needs_read(const struct qd_state *s, const struct qd_input *in)
 {
 	if (in->event != QD_INPUT_WRITTEN || in->wrote != QD_IO_OK || !s->cycle.read_ok)
 		return false;
+	if (has_just_resumed(s, in->now_ms) && s->guard.grant.until_ms <= in->now_ms)
+		return true;
 	return !qd_guard_granted(&s->guard, in->now_ms) && vote_wanted(s, in->now_ms);
 }
 
@@ -482,12 +456,12 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 
 	if (cs_usable(&s->cs) && s->cs.ring.seq != 0 && !s->stop.unregister_sent)
 		vote = choose_with_outage_mode(s, in, &reason);
-	if (vote == QD_VOTE_WITHDRAWN && answer_waits_for_own_slot(s, in->now_ms))
+	if (vote == QD_VOTE_WITHDRAWN && stale_cast_awaits_grant(s, in->now_ms))
 		vote = QD_VOTE_NONE;
 	vote_log(s, vote, reason, out);
 	s->vote.state = vote;
 	s->vote.reason = reason;
-	if (stalls_with_vote(s, in->now_ms)) {
+	if (stall_hinders_rival(s, in->now_ms)) {
 		kill_local_corosync(s, QD_LOGMSG_STALLED_VOTE, out);
 		return;
 	}

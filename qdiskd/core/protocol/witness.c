@@ -7,16 +7,12 @@
  * attempt would only switch the wrong machine again.
  *
  * This file judges the evidence. qdiskd/core/protocol/fence.c applies a success, and
- * qdiskd/core/protocol/eviction.c writes the notice. See qdisk-protocol(7), "False successes". */
+ * qdiskd/core/protocol/eviction.c writes the notice. See doc/protocol.txt, "False successes". */
 #include "internal.h"
 
 /* A fencer that has just started, or has just met another one, may need this long to learn which
  * operations are under way. It is also longer than a node counts as just booted. */
 #define FENCERS_AGREE_MS 10000u
-
-/* No operation that such a fencer has overlooked is assumed to last longer. This is twice Pacemaker's
- * default timeout. */
-#define OPERATION_MAX_MS 120000u
 
 /* ---- Reports ---- */
 
@@ -36,51 +32,56 @@ static struct qd_witness *watch_begin(struct qd_peer *m, uint64_t began_ms, uint
 static bool incarnation_predates(const struct qd_state *s, const struct qd_peer *m,
 				 const struct qd_fence_news *news)
 {
-	if (!m->incarnation_ms || m->incarnation_ms + FENCERS_AGREE_MS > news->began_after_ms)
+	if (!m->incarnation_ms ||
+	    m->incarnation_ms + FENCERS_AGREE_MS > news->report.began_after_ms)
 		return false;
-	if (m->incarnation_ms + OPERATION_MAX_MS <= news->heard_ms)
+	if (m->incarnation_ms + OPERATION_MAX_MS <= news->report.heard_ms)
 		return true;
-	return news->listening_ms + FENCERS_AGREE_MS <= news->began_after_ms &&
-	       s->membership.grown_ms + FENCERS_AGREE_MS <= news->began_after_ms;
+	return news->listening_ms + FENCERS_AGREE_MS <= news->report.began_after_ms &&
+	       s->membership.grown_ms + FENCERS_AGREE_MS <= news->report.began_after_ms;
 }
 
-void qd_hear_of_fencing(struct qd_state *s, const struct qd_fence_news *news)
+void witness_hears(struct qd_state *s, const struct qd_fence_news *news)
 {
+	const bool confirmed = news->kind == QD_NEWS_CONFIRMED;
+	struct qd_peer *m = peer_mut(s, news->node);
 	struct qd_witness *w;
-	struct qd_peer *m;
+	bool predates, hosted;
 
-	if (!qd_has(peers(s), news->node))
-		return;
-	m = peer_mut(s, news->node);
-	if (!incarnation_predates(s, m, news))
+	predates = incarnation_predates(s, m, news);
+
+	/* Pacemaker now recovers the peer's services. A peer that may run some must therefore not
+	 * outlive the report, even if the operation's start is uncertain. */
+	hosted = m->host_incarnation && !boot_explains(m, &news->report);
+	if (!predates && !hosted)
 		return;
 
 	/* An administrator may rightly confirm a running node that cannot have started a service. */
-	if (news->confirmed && !(m->block.ext.flags & QD_EXT_WAS_QUORATE))
+	if (confirmed && !(m->block.ext.flags & QD_EXT_WAS_QUORATE))
 		return;
-	w = watch_begin(m, news->began_after_ms, news->heard_ms);
-	w->predates = true;
-	w->by_device |= !news->confirmed;
+	w = watch_begin(m, news->report.began_after_ms, news->report.heard_ms);
+	w->predates |= predates;
+	w->hosted |= hosted;
+	w->by_device |= predates && !confirmed;
 }
 
-bool witness_accepts(struct qd_state *s, uint32_t id, const struct qd_input *in)
+bool witness_accepts(struct qd_state *s, uint32_t id, const struct fence_result *r, uint64_t now_ms)
 {
 	struct qd_peer *m = peer_mut(s, id);
-	const bool is_own = qd_peer_being_fenced(m);
 	struct qd_witness *w;
 
-	if (in->confirmed) {
+	if (r->confirmed) {
 		witness_forget(m);
 		return true;
 	}
-	w = watch_begin(m, is_own ? m->fence_began_ms : in->now_ms, in->now_ms);
-	w->first_hand |= in->first_hand;
+	w = watch_begin(m, r->began_ms, now_ms);
+	w->first_hand |= r->first_hand;
 
 	/* fence_qdisk and fence_node name the incarnation that was running when they began. */
-	w->by_device |= in->first_hand || !is_own;
+	w->by_device |= r->first_hand || r->reported;
 	w->predates |= w->by_device;
 	if (qd_has(s->distrusted, id))
-		witness_withhold(m, in->now_ms);
+		witness_withhold(m, now_ms);
 	return !w->withheld;
 }
 
@@ -169,7 +170,7 @@ static bool ignores_fencing(const struct qd_state *s, const struct qd_peer *m)
 
 /* ---- The verdict ---- */
 
-/* Give up a withheld success, so that the ordinary rules fence the peer again. */
+/* Discard a withheld success, so that the ordinary rules fence the peer again. */
 static void success_drop(struct qd_witness *w)
 {
 	w->withheld = false;
@@ -182,7 +183,8 @@ static bool silence_judge(struct qd_state *s, uint32_t id, struct qd_actions *ou
 	struct qd_peer *m = peer_mut(s, id);
 	const bool counts = m->witness.withheld && !ignores_fencing(s, m);
 
-	if (qd_has(s->distrusted, id) && device_has_stopped_it(s, m)) {
+	m->witness.stopped_by_device = device_has_stopped_it(s, m);
+	if (qd_has(s->distrusted, id) && m->witness.stopped_by_device) {
 		s->distrusted &= ~qd_bit(id);
 		logmsg_add(out, QD_LOGMSG_FENCE_TRUSTED, id, 0, 0);
 	}

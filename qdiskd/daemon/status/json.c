@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* A small JSON writer, and the status snapshot as JSON. See qdisk-tool(8), "JSON". */
+/* A small JSON writer, and the status snapshot as JSON. See qdisk-status(5), "JSON". */
 #include "facts.h"
 #include "prediction.h"
 #include "problem.h"
@@ -16,7 +16,8 @@
 #define NODE_MAX_BYTES	128u /* for node names, of which there may be 64 */
 #define TEXT_MAX_BYTES	640u
 #define SHORT_MAX_BYTES 32u
-#define DEVICES_SHOWN	8u /* failing fence devices to list; they often share one cause */
+#define PROOF_MAX_BYTES 80u /* an entry of "fence_proofs", and the end of the reply */
+#define DEVICES_SHOWN	8u  /* failing fence devices to list; they often share one cause */
 
 /* ---- The JSON writer ---- */
 
@@ -138,6 +139,8 @@ static void put_self(struct out *o, const struct status_snapshot *s)
 	put_mask(o, "visible", s->visible);
 	put_mask(o, "initializing", s->initializing);
 	put_mask(o, "quorate_set", s->quorate_set);
+	if (s->uses_proofs)
+		put_mask(o, "proves_off", s->proves_off);
 	put_open(o, "timings", '{');
 	put_numbers(o, { "interval_ms", s->timings.interval_ms }, { "tko", s->timings.tko },
 		    { "tko_up", s->timings.tko_up }, { "upgrade_wait", s->timings.upgrade_wait },
@@ -260,6 +263,30 @@ static void put_lists(struct out *o, const struct status_snapshot *s, uint64_t n
 		put_text(o, "fails", s->node[i].device, STATUS_REASON_LEN);
 		put_flag(o, "can_fence", s->node[i].degraded);
 		put_flag(o, "reports_off", s->node[i].reported_off);
+		put_close(o, '}');
+	}
+	put_close(o, ']');
+}
+
+/* A node without fence devices has no entry. This is the last member, and is cut short if 64 nodes with
+ * the longest texts have filled the reply. */
+static void put_proofs(struct out *o, const struct status_snapshot *s)
+{
+	put_open(o, "fence_proofs", '[');
+	for (uint32_t i = 0; i < s->node_count && i < QD_NODE_MAX; i++) {
+		const struct status_proof *proof = &s->node[i].proof;
+
+		if (proof->state == STATUS_NO_DEVICES || o->used + PROOF_MAX_BYTES > o->size)
+			continue;
+		put_open(o, NULL, '{');
+		put_number(o, "node", s->node[i].id);
+		if (proof->state == STATUS_UNPROVEN) {
+			put_null(o, "by");
+		} else {
+			put_text(o, "by", proof->state == STATUS_BY_DRILL ? "drill" : "fencing",
+				 SHORT_MAX_BYTES);
+			put_number(o, "time_s", proof->wall_s);
+		}
 		put_close(o, '}');
 	}
 	put_close(o, ']');
@@ -426,6 +453,7 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 	put_pacemaker(&o, snapshot, now_ms);
 	put_guests(&o, snapshot);
 	put_rest(&o, snapshot, now_ms);
+	put_proofs(&o, snapshot);
 	put_close(&o, '}');
 	put(&o, "\n");
 	if (o.overflow) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Predict the effect of the next failure, as this node sees it. All functions are pure, and `now_ms`
- * is CLOCK_BOOTTIME. See "if_lost" in qdisk-tool(8), "JSON".
+ * is CLOCK_BOOTTIME. See "if_lost" in qdisk-status(5), "JSON".
  */
 #ifndef QD_STATUS_PREDICTION_H
 #define QD_STATUS_PREDICTION_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * The table of problems, from which the status, the metrics and the daemon's log take their
- * problems. See qdisk-tool(8), "Problems".
+ * problems. See qdisk-status(5), "PROBLEMS".
  */
 #ifndef QD_STATUS_PROBLEM_H
 #define QD_STATUS_PROBLEM_H

@@ -137,6 +137,7 @@ struct remedy remedy_for_timeout(const struct status_snapshot *s, const struct s
 		(void)status_node_name(s, s->node_id, where);
 	switch (node->timeout) {
 	case STATUS_TIMEOUT_PATH:
+	case STATUS_TIMEOUT_STORAGE:
 		return remedy_of("restore the path of %s to the disk; to gain time, run "
 				 "'qdisk-tool maintenance %s' on %s",
 				 name, duration, where);
@@ -253,7 +254,7 @@ struct remedy remedy_for_false_success(const struct status_snapshot *s, uint32_t
 	char name[STATUS_NAME_LEN];
 
 	return remedy_of("correct its address, plug or method, and check which machine it has "
-			 "switched; if only the cabling was wrong, fence %s once while it runs",
+			 "switched; then prove it with 'qdisk-tool drill %s'",
 			 status_node_name(s, id, name));
 }
 

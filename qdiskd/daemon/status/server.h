@@ -67,6 +67,7 @@ struct status_fencing {
 enum status_timeout {
 	STATUS_TIMEOUT_NONE,
 	STATUS_TIMEOUT_PATH,	   /* the node stays without the disk for path_timeout */
+	STATUS_TIMEOUT_STORAGE,	   /* its services stay without their storage too */
 	STATUS_TIMEOUT_DAEMON,	   /* its corosync runs, but its qdiskd is silent */
 	STATUS_TIMEOUT_WINDOW,	   /* it has failed, and the maintenance window ends */
 	STATUS_TIMEOUT_SELF_FENCE, /* io_timeout or the watchdog; only for this node */
@@ -99,7 +100,16 @@ struct status_node {
 	bool degraded;		   /* other devices can still fence the node */
 	bool finds_device_failing; /* this node's test has found that it cannot fence another */
 	uint32_t device_ms;	   /* response time of its fence devices; 0 if not tested */
-	enum qd_guests guests;	   /* QD_GUESTS_UNKNOWN if it is a peer whose block is outdated */
+	struct status_proof {
+		enum {
+			STATUS_NO_DEVICES,
+			STATUS_UNPROVEN,
+			STATUS_BY_FENCING,
+			STATUS_BY_DRILL
+		} state;
+		uint64_t wall_s; /* the time of the proof, in seconds since 1970; or 0 */
+	} proof;		 /* when its present fence devices were last seen to stop it */
+	enum qd_guests guests;	 /* QD_GUESTS_UNKNOWN if it is a peer whose block is outdated */
 };
 
 /** This node's access to shared storage, if it has <unfence> devices or reservation keys. */
@@ -170,6 +180,8 @@ struct status_snapshot {
 	uint32_t score_stable_ms; /* see struct qd_params */
 	uint32_t master;	  /* node ID; 0 if there is no master */
 	qd_mask visible, initializing, quorate_set;
+	qd_mask proves_off;   /* the peers for which qd_devices_give_proof() is true */
+	bool uses_proofs;     /* death_proofs is set, and fencing is not disabled */
 	qd_mask unfenced;     /* nodes that run in another partition, and may still have services */
 	qd_mask fenced_first; /* lost nodes that must be fenced before this node votes */
 	qd_mask restarted;    /* nodes whose blocks have QD_EXT_COROSYNC_RESTARTED */
@@ -187,8 +199,10 @@ struct status_snapshot {
 		bool possible;	   /* it is ready for outage mode */
 		uint64_t since_ms; /* when this node last wrote to the disk, or else started */
 		qd_mask blockers;  /* nodes outside the membership that may be in outage mode */
-		qd_mask announced; /* nodes whose blocks have QD_EXT_OUTAGE_MODE */
-		qd_mask rivals;	   /* nodes that it fences only after a fence device has answered */
+		qd_mask announced; /* nodes whose blocks or messages announce outage mode */
+		qd_mask spared;	   /* see qd_doubted_and_spared() */
+		qd_mask asking; /* members that lack the disk, and wait for the consent of all nodes */
+		qd_mask rivals; /* nodes that it fences only after a fence device has answered */
 		/* The peer of a pair if this node may vote without the disk because that peer has
 		 * stopped; otherwise 0. */
 		qd_mask stopped;
@@ -256,6 +270,9 @@ struct status_snapshot {
 	bool restart_required;	/* that restart is left to the administrator */
 	const char *restart_risk; /* static text: why an unattended restart is unsafe; or NULL */
 	struct status_storage storage;
+	qd_mask storage_lost;  /* members whose services cannot read their block devices */
+	qd_mask storage_fails; /* those of them whose reads end with errors, and do not hang */
+	char lost_device[QD_PATH_LEN]; /* such a device, if this node is one of them */
 	struct survey pacemaker;
 	uint64_t pacemaker_ms; /* when that survey ended */
 	bool has_guests; /* the services are guests of Proxmox VE, and not Pacemaker's resources */
@@ -333,7 +350,7 @@ void status_redact_command(char command[QD_PROGRAM_LEN]);
 /**
  * Format the snapshot as one JSON object, including the current problems and the effect of the next
  * failure. The result is NUL-terminated, valid UTF-8. Long strings are truncated. This function is
- * pure. See qdisk-tool(8), "JSON".
+ * pure. See qdisk-status(5), "JSON".
  *
  * @param size  size of `ret_text`; at least that of STATUS_TOO_LARGE, which is the result if the
  *              status does not fit

@@ -186,6 +186,8 @@ struct obstacle service_obstacle(const struct status_snapshot *s, struct afterma
 
 	if (self && service_lacks_storage(s))
 		return obstacle_of(OBSTACLE_NO_STORAGE, self);
+	if (after.survivors & s->storage_lost)
+		return obstacle_of(OBSTACLE_NO_STORAGE, after.survivors & s->storage_lost);
 	if (after.lost && s->pacemaker.cib_exceeds != CIB_LIMIT_NONE)
 		return obstacle_of(OBSTACLE_CIB_LIMIT, 0);
 	if (s->pacemaker.state == SURVEY_RUNNING)
@@ -249,7 +251,8 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 		qd_text_add(text, size, "a fence device's delay may get both nodes fenced");
 		break;
 	case OBSTACLE_NO_STORAGE:
-		qd_text_add(text, size, "%s has no access to shared storage", names);
+		qd_text_add(text, size, "%s %s no access to shared storage", names,
+			    several ? "have" : "has");
 		break;
 	case OBSTACLE_STORAGE_UNKNOWN:
 		qd_text_add(text, size, "it is not known whether %s can access shared storage",

@@ -28,8 +28,8 @@ struct obstacle {
 		OBSTACLE_DISTRUSTED,	/* nothing could check a distrusted device of `nodes` */
 		OBSTACLE_DAEMON_NEEDED, /* fencing needs a qdiskd on `nodes`, and there is none */
 		OBSTACLE_FENCE_DELAY, /* a device's delay may cancel the lead in a race to fence */
-		OBSTACLE_NO_STORAGE,  /* this node, `nodes`, has no access to shared storage */
-		OBSTACLE_STORAGE_UNKNOWN, /* its access cannot be checked */
+		OBSTACLE_NO_STORAGE,  /* the survivors `nodes` have no access to shared storage */
+		OBSTACLE_STORAGE_UNKNOWN, /* this node's access cannot be checked */
 	} kind;
 	qd_mask nodes; /* the nodes concerned; 0 if the obstacle concerns the whole cluster */
 };

@@ -56,6 +56,10 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 	} else if (status_lives_on_lease(s, now_ms)) {
 		qd_text_add(text, sizeof(text),
 			    "WILL LOSE QUORUM when this node's survivor lease ends.");
+	} else if (s->storage_lost) {
+		qd_text_add(text, sizeof(text), "HAS SERVICES WITHOUT STORAGE on ");
+		status_add_nodes(text, sizeof(text), s, s->storage_lost);
+		qd_text_add(text, sizeof(text), ".");
 	} else if (!status_can_predict(s, now_ms)) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");

@@ -6,7 +6,7 @@
 #include "prediction.h"
 
 /**
- * Add the members "safe" and "verdict"; see qdisk-tool(8), "JSON". This function is pure.
+ * Add the members "safe" and "verdict"; see qdisk-status(5), "JSON". This function is pure.
  *
  * @param now_ms  CLOCK_BOOTTIME
  * @param harm    the worst that any single failure would do

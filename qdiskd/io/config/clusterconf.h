@@ -91,9 +91,6 @@ int clusterconf_validate(const char *path, struct qd_config *ret,
  */
 int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, size_t error_size);
 
-/** Return true if the section quorum.device.qdisk of corosync.conf has a setting of this name. */
-bool clusterconf_is_disk_setting(const char *name);
-
 /** Print the RELAX NG schema of cluster.conf. */
 void clusterconf_schema_print(FILE *f);
 

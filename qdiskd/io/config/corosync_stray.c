@@ -47,7 +47,7 @@ static const char *section_of_key(const char *name)
 
 	if (is_one_of(name, DEVICE_KEYS))
 		return DEVICE;
-	if (clusterconf_is_disk_setting(name))
+	if (setting_is_disk_key(name))
 		return DEVICE ".qdisk";
 	if (strcmp(name, "mode") == 0 ||
 	    (name[word] && qd_text_is_one_of(name, word, HEURISTIC_KEYS)))

@@ -3,7 +3,7 @@
  * Internal interfaces of the configuration parser.
  *
  *	clusterconf.c	parses XML into a tree, with libxml2
- *	attributes.c	the table of attributes, and conversion of their values
+ *	attributes.c	conversion of the attributes' values
  *	value.c		errors, notices and tree traversal
  *	schema.c	checks of element nesting; the RELAX NG schema
  *	cluster.c	<cluster>, <quorumd> and the other cluster-wide settings
@@ -21,6 +21,7 @@
 #include <stdbool.h>
 
 #include "clusterconf.h"
+#include "core/params/setting_table.h"
 #include "corosync_syntax.h"
 #include "tree.h"
 
@@ -83,60 +84,6 @@ bool clusterconf_store_text(struct clusterconf *cc, const struct clusterconf_ele
 			    const char *text, qd_text *ret_text);
 
 /* ---- attributes.c ---- */
-
-/** The values of a flag, in any case. They alternate between those for 0 and those for 1. */
-#define CLUSTERCONF_FLAG_WORDS "0, 1, no, yes, off, on, false, true"
-
-/** The syntax of an attribute and how it is stored. Numeric types are stored as uint32_t. */
-enum clusterconf_kind {
-	AS_NUMBER, /* an integer from `min` to `max` */
-	AS_DELAY,  /* like AS_NUMBER, but a negative value is ignored with a notice */
-	/* Seconds ("1", "0.2", "2s") or milliseconds ("200ms"), from `min` to `max` milliseconds.
-	 * In corosync.conf, only 0 may omit the unit. `words`, if set, is the keyword for QD_NEVER. */
-	AS_MS,
-	/* One of CLUSTERCONF_FLAG_WORDS. If `words` is set, the attribute also
-	 * produces the notice of AS_UNUSED. */
-	AS_FLAG,
-	AS_WORD,      /* one of `words`, in any case; stored as its index, or as text in an array */
-	AS_TEXT,      /* non-empty text that fits into its array */
-	AS_UUID,      /* like AS_TEXT, in the format 00112233-4455-6677-8899-aabbccddeeff */
-	AS_PATH,      /* an absolute path, or the literal `words` */
-	AS_POOL_NAME, /* a name that is stored in the text pool, as a qd_text */
-	AS_KNOWN,     /* accepted here, and either handled by other code or ignored */
-	AS_UNUSED,    /* has no effect; `words` completes the notice that reports this */
-	AS_OBSOLETE,  /* has no equivalent in corosync 3; `words` completes the remark */
-};
-
-/** One row of the attribute table. */
-struct clusterconf_rule {
-	const char *element, *name;
-	enum clusterconf_kind kind;
-	size_t offset, size; /* location of the value in the element's structure, in bytes */
-	uint32_t min, max;
-	const char *words; /* meaning depends on `kind` */
-	const char *need;  /* description for the error if it is missing; NULL if optional */
-};
-
-/** Return the rule for `element` that follows `last`, the first if `last` is NULL, or NULL. */
-const struct clusterconf_rule *clusterconf_rule(const char *element,
-						const struct clusterconf_rule *last);
-
-/** Iterate over the rules for the element with this name. */
-#define for_each_rule(r, element)                                                   \
-	for (const struct clusterconf_rule *r = clusterconf_rule(element, NULL); r; \
-	     r = clusterconf_rule(element, r))
-
-/**
- * Return true if the attribute exists only so that CMAN's files remain valid: it has no effect, or
- * it is a synonym for another attribute. corosync.conf has no key for such an attribute.
- */
-bool clusterconf_rule_is_cman_only(const struct clusterconf_rule *r);
-
-/** A corosync link, from <interface> or <altname>. */
-struct clusterconf_link {
-	uint32_t number, port; /* link number; UDP port, or QD_UNSET */
-	qd_text address;
-};
 
 /**
  * Read an <interface> or <altname> into `link`, and record its port in the totem configuration. The

@@ -11,7 +11,7 @@ enum agent_trait {
 	AGENT_USES_KEYS = 1 << 0,
 	/* Its keys survive a restart of the storage only with the parameter aptpl. */
 	AGENT_NEEDS_APTPL = 1 << 1,
-	/* It disables a port of a switch. Only its metadata says that it needs unfencing. */
+	/* It disables a port of a switch. */
 	AGENT_DISABLES_PORT = 1 << 2,
 	/* It controls the power, but is a Linux-HA plugin, which cannot be asked what it does. */
 	AGENT_POWER_PLUGIN = 1 << 3,
@@ -40,8 +40,12 @@ enum agent_trait {
 	/* It cuts the node off from the network, although its metadata is that of a power agent. If it
 	 * is told to stop the node too, it does not wait until the node is off. */
 	AGENT_CUTS_NETWORK = 1 << 15,
-	/* It only cuts the node off from storage, in either of these ways. */
-	AGENT_FENCES_STORAGE = AGENT_USES_KEYS | AGENT_DISABLES_PORT,
+	/* Its status is that of the machine wherever it runs, because it asks a BMC, a PDU or a cloud.
+	 * An agent for a single hypervisor reports a guest that has migrated as off, and VMware's agents
+	 * one that is suspended. */
+	AGENT_KNOWS_POWER = 1 << 16,
+	/* It leaves the node running, in any of these ways. */
+	AGENT_ISOLATES = AGENT_USES_KEYS | AGENT_DISABLES_PORT | AGENT_CUTS_NETWORK,
 };
 
 /** Return true if the agent, given by its name or its path, is known to have the trait. */

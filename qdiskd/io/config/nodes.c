@@ -12,7 +12,7 @@
 
 #include "agent_args.h"
 #include "internal.h"
-#include "known_agents.h"
+#include "fence_effect.h"
 
 #define FENCEDEVICES_MAX 256u
 
@@ -112,7 +112,8 @@ static bool read_device(struct clusterconf *cc, const struct clusterconf_element
 	    !args_add_attributes(cc, all->element[d], &args))
 		return false;
 	*ret = all->device[d];
-	if (agent_has_trait(qd_config_text(cc->config, ret->agent), AGENT_FENCES_STORAGE))
+	if (fence_effect_of(qd_config_text(cc->config, ret->agent),
+			    fence_args_cut_network(args.text), NULL) == FENCE_EFFECT_STORAGE)
 		cc->config->has_storage_agent = 1;
 	return clusterconf_store_text(cc, e, args.text, &ret->args);
 }

@@ -58,15 +58,15 @@ static const struct place *find_place(const char *parent, const char *name)
 }
 
 /* Return true if the file that `e` comes from can have the attribute that `r` describes. */
-static bool file_has(const struct clusterconf_element *e, const struct clusterconf_rule *r)
+static bool file_has(const struct clusterconf_element *e, const struct setting *r)
 {
-	return !e->key_before || !clusterconf_rule_is_cman_only(r);
+	return !e->key_before || !setting_is_cman_only(r);
 }
 
 /* Return true if `e` can have this attribute, by the rules for the element named `as`. */
 static bool is_known(const struct clusterconf_element *e, const char *as, const char *attribute)
 {
-	for_each_rule (r, as) {
+	for_each_setting (r, as) {
 		if (strcmp(r->name, attribute) == 0)
 			return file_has(e, r);
 	}
@@ -79,7 +79,7 @@ static bool reject_attribute(struct clusterconf *cc, const struct clusterconf_el
 {
 	char place[CLUSTERCONF_PLACE_LEN], allowed[400] = "";
 
-	for_each_rule (r, e->name) {
+	for_each_setting (r, e->name) {
 		if (file_has(e, r))
 			qd_text_add(allowed, sizeof(allowed), " %s", r->name);
 	}
@@ -195,7 +195,7 @@ static void put_except(FILE *f, const char *name, bool *any)
 	*any = true;
 }
 
-static bool is_typed(const struct clusterconf_rule *r)
+static bool is_typed(const struct setting *r)
 {
 	return r->kind != AS_KNOWN && r->kind != AS_UNUSED && r->kind != AS_OBSOLETE;
 }
@@ -213,7 +213,7 @@ static void put_words(FILE *f, const char *words)
 	}
 }
 
-static void put_type(FILE *f, const struct clusterconf_rule *r)
+static void put_type(FILE *f, const struct setting *r)
 {
 	if (r->kind == AS_NUMBER) {
 		(void)fprintf(
@@ -256,10 +256,10 @@ static void put_type(FILE *f, const struct clusterconf_rule *r)
  */
 static void put_groups(FILE *f, const char *element)
 {
-	for (enum clusterconf_kind kind = AS_NUMBER; kind <= AS_UNUSED; kind++) {
-		struct clusterconf_rule all = { .kind = kind, .min = UINT32_MAX };
+	for (enum setting_kind kind = AS_NUMBER; kind <= AS_UNUSED; kind++) {
+		struct setting all = { .kind = kind, .min = UINT32_MAX };
 
-		for_each_rule (r, element) {
+		for_each_setting (r, element) {
 			if (r->kind != kind || r->need)
 				continue;
 			(void)fprintf(f, "%s<name>%s</name>",
@@ -282,7 +282,7 @@ static void put_attributes(FILE *f, const struct place *p)
 {
 	bool any = false;
 
-	for_each_rule (r, p->name) {
+	for_each_setting (r, p->name) {
 		if (!r->need && (p->unknown == REJECTED || !is_typed(r)))
 			continue;
 		(void)fprintf(f, "\t%s<attribute name=\"%s\">", r->need ? "" : "<optional>",
@@ -295,7 +295,7 @@ static void put_attributes(FILE *f, const struct place *p)
 		return;
 	}
 	(void)fprintf(f, "\t<zeroOrMore><attribute><anyName>");
-	for_each_rule (r, p->name) {
+	for_each_setting (r, p->name) {
 		if (is_typed(r) || r->need)
 			put_except(f, r->name, &any);
 	}

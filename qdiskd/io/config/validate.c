@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Validation of a configuration that was received from qdisk-readconf. The reader enforces the
- * limits of attributes.c too, but it is not trusted. These functions have no side effects.
+ * limits of the table of settings too, but it is not trusted. These functions have no side effects.
  */
 
 #include <errno.h>

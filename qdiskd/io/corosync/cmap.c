@@ -77,6 +77,20 @@ int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t
 	return rc == CS_OK ? 0 : cmap_failed(cmap, rc, warning, error, size);
 }
 
+int cs_cmap_open_stats(struct cs_cmap *cmap, struct cs_call *call)
+{
+	cmap_handle_t handle = 0;
+
+	*cmap = (struct cs_cmap){ .fd = -1, .call = call };
+	if (CS_CONNECT("cmap", NULL, cmap_initialize_map(&handle, CMAP_MAP_STATS)) != CS_OK)
+		return -ENOTCONN;
+	cmap->handle = handle;
+	if (cmap_fd_get(handle, &cmap->fd) == CS_OK && cs_peer_is_root(cmap->fd))
+		return 0;
+	cs_cmap_close(cmap);
+	return -ENOTCONN;
+}
+
 void cs_cmap_close(struct cs_cmap *cmap)
 {
 	if (cmap->handle)

@@ -26,9 +26,10 @@
 #define GROUP	     "qdiskd"
 #define ECHO_MAGIC   0x71646563u /* "qdec" */
 #define VALUES_MAGIC 0x71647661u /* "qdva" */
+#define PROOFS_MAGIC 0x71647072u /* "qdpr" */
 #define TEST_MAGIC   0x71647473u /* "qdts": the whole of a test message */
 
-/* A test message is sent when none has been delivered for this fraction of the token timeout. */
+/* No test message is sent until none has been delivered for this fraction of the token timeout. */
 #define TEST_TOKEN_FRACTION 8u
 
 struct echo_message {
@@ -41,6 +42,11 @@ struct echo_message {
 struct values_message {
 	uint32_t magic;
 	struct cs_values values;
+};
+
+struct proofs_message {
+	uint32_t magic, zero;
+	struct cs_proof_table table;
 };
 
 /*
@@ -78,6 +84,19 @@ static void values_received(struct cs *cs, uint32_t node_id, const struct cs_val
 	(void)pthread_mutex_unlock(&cs->lock);
 }
 
+/* Return false if the message is of another kind. */
+static bool proofs_receive(struct cs *cs, const void *bytes, size_t size)
+{
+	struct proofs_message message;
+
+	if (size != sizeof(message))
+		return false;
+	memcpy(&message, bytes, sizeof(message));
+	if (message.magic == PROOFS_MAGIC)
+		cs_proofs_received(cs, &message.table);
+	return message.magic == PROOFS_MAGIC;
+}
+
 static bool is_test_message(const void *bytes, size_t size)
 {
 	const uint32_t magic = TEST_MAGIC;
@@ -106,6 +125,8 @@ static void on_message(cpg_handle_t handle, const struct cpg_name *group, uint32
 	if (cpg_context_get(handle, &context) != CS_OK || !context)
 		return;
 	cs = context;
+	if (proofs_receive(cs, bytes, size))
+		return;
 	if (size == sizeof(echo)) /* a liveness message may have the same size */
 		memcpy(&echo, bytes, sizeof(echo));
 	if (size == sizeof(settings))
@@ -142,6 +163,7 @@ static void on_members(cpg_handle_t handle, const struct cpg_name *group,
 	cs = context;
 	(void)pthread_mutex_lock(&cs->lock);
 	memset(cs->reported, 0, sizeof(cs->reported));
+	memset(&cs->proofs.heard, 0, sizeof(cs->proofs.heard));
 	(void)pthread_mutex_unlock(&cs->lock);
 
 	/* A daemon that starts within a membership has missed this daemon's earlier echoes. */
@@ -272,6 +294,14 @@ void cs_cpg_values(struct cs *cs, const struct cs_values *values)
 	(void)message_send(cs, &settings, sizeof(settings)); /* the caller of cs_values() retries */
 }
 
+void cs_cpg_proofs(struct cs *cs)
+{
+	struct proofs_message message = { .magic = PROOFS_MAGIC };
+
+	if (cs_proofs_take(cs, &message.table))
+		(void)message_send(cs, &message, sizeof(message)); /* cs_proofs() asks again */
+}
+
 void cs_cpg_test(struct cs *cs)
 {
 	const uint64_t now_ms = clock_now_ms();
@@ -279,6 +309,8 @@ void cs_cpg_test(struct cs *cs)
 	uint32_t magic = TEST_MAGIC;
 
 	if (!has_peers || !cs->cpg_joined)
+		return;
+	if (!cs->test_wanted && now_ms < cs->token_moves_until_ms)
 		return;
 
 	/* Only one test message is under way at a time. */

@@ -3,10 +3,11 @@
  * The connection to the local corosync: votes, membership and runtime configuration.
  *
  * Calls into corosync's libraries have no timeout, so a stalled corosync blocks its caller until it
- * resumes. One helper thread therefore owns all handles: votequorum, quorum, cmap, CPG, and cfg
- * while it is needed. The caller leaves requests in a mailbox and reads a snapshot of corosync's
- * state, and never waits for corosync. This code makes no protocol decisions, does not log, and
- * never accesses the quorum disk.
+ * resumes. Two threads therefore own all handles. The helper thread votes, and has votequorum,
+ * quorum, CPG, and cfg while it is needed. The side thread has cmap, whose calls block throughout a
+ * sync phase. The caller leaves requests in a mailbox and reads a snapshot of corosync's state, and
+ * never waits for corosync. This code makes no protocol decisions, does not log, and never accesses
+ * the quorum disk.
  *
  * It uses libquorum's model v0. It relies on the following behavior,
  * which was observed in corosync 3.1.7 and is tested by tests/integration/cluster/corosync/cs_adapter.sh:
@@ -35,7 +36,10 @@
 #define CS_REASON_LEN 64  /* size of the reason for cs_kill_peer(), including the NUL */
 #define CS_LINKS_MAX  8	  /* links of a node; corosync's limit */
 
-/** The connection and its helper thread. */
+/** The time that cs_end_wait() gives a live member to answer. Corosync calls it every 50 ms. */
+#define CS_ANSWER_MS 120u
+
+/** The connection and its threads. */
 struct cs;
 
 /** Errors to log and changes of configuration. The caller compares the counters with its own. */
@@ -56,18 +60,42 @@ struct cs_disk {
  * All zero means that nothing has been received.
  */
 struct cs_values {
-	uint32_t value[32];
-	/* The rest serves only the status; see daemon/monitor_cluster.c. */
+	uint32_t value[31];
+	uint32_t storage; /* an enum qd_storage; qdisk 1.0.0 sends 0, and ignores it */
+	/* The rest serves only the status; see daemon/window_reason.h. */
 	uint32_t window_order;	/* the maintenance order to which the reason belongs */
 	char window_reason[80]; /* a receiver must not rely on its NUL */
 };
 
+/** What was seen of a node's fence devices. The values are stored in files, and sent to the peers. */
+enum cs_proof_kind {
+	CS_PROOF_NONE,
+	CS_PROOF_FENCING, /* they stopped the node in a real fencing */
+	CS_PROOF_DRILL,	  /* they stopped it in a drill */
+	CS_PROOF_REFUTED, /* they reported a false success */
+};
+
+/** The latest time of a finding: the end of the year 9999, in seconds since 1970. */
+#define CS_PROOF_WALL_MAX_S UINT64_C(253402300799)
+
+/** One finding about a node's fence devices; all zero if there is none. See daemon/fence_proof.h. */
+struct cs_proof {
+	uint64_t wall_s; /* when it was made, in seconds since 1970 */
+	uint32_t kind;	 /* an enum cs_proof_kind */
+	uint32_t digest; /* of the devices' agents and parameters */
+};
+
+/** The findings about all nodes, at [node ID - 1]. */
+struct cs_proof_table {
+	struct cs_proof node[QD_NODE_MAX];
+};
+
 /**
- * Start the helper thread. It registers the quorum device as soon as corosync is running, and again
+ * Start both threads. They register the quorum device as soon as corosync is running, and again
  * after each restart of corosync.
  *
- * Call this after daemonizing and setting the scheduling policy. The thread gets the caller's
- * policy and priority despite SCHED_RESET_ON_FORK, and blocks all signals. This is the only
+ * Call this after daemonizing and setting the scheduling policy. The threads get the caller's
+ * policy and priority despite SCHED_RESET_ON_FORK, and block all signals. This is the only
  * function of the connection that allocates memory.
  *
  * @param device_name  name of the quorum device: 1 to CS_NAME_MAX bytes, the same on all nodes
@@ -86,11 +114,11 @@ int cs_start(const char *device_name, uint32_t interval_ms, const struct cs_disk
 void cs_interval(struct cs *cs, uint32_t interval_ms);
 
 /**
- * Stop the helper thread and free `cs`, which may be NULL. This neither changes the vote nor
- * unregisters the quorum device. It blocks for at most `wait_ms`.
+ * Stop both threads and free `cs`, which may be NULL. This neither changes the vote nor
+ * unregisters the quorum device. It blocks for at most `wait_ms`. If a thread is still stuck in a
+ * call then, that thread and `cs` remain until the process ends.
  *
- * @return 0, or -ETIMEDOUT if the thread is still stuck in a call. In that case, the thread and
- *         `cs` remain until the process ends.
+ * @return 0, or -ETIMEDOUT if the helper thread is stuck, so that a vote may still be under way
  */
 int cs_stop(struct cs *cs, uint32_t wait_ms);
 
@@ -151,6 +179,28 @@ void cs_unregister(struct cs *cs);
 void cs_kill_peer(struct cs *cs, uint32_t node_id, const char *reason);
 
 /**
+ * Request that corosync replace the membership `ring` without waiting for its token and consensus
+ * timeouts. The side thread writes runtime.force_gather twice, CS_ANSWER_MS apart. The first write
+ * makes corosync call all members, and the second one drops those that have not answered.
+ *
+ * The second write waits until the other members in `live` have answered, and is left out if that cannot
+ * be seen. Any further member is dropped even if it is only paused, and so may be a live one if two nodes
+ * do this at the same time. The caller must rule out both.
+ *
+ * This is best effort, and is not repeated. Each write is left out if `ring` is no longer the
+ * membership or is in its sync phase, or if a later request has named another ring. A request for
+ * the all-zero ring thus cancels what has not been written yet. A failed write appears in
+ * cs_updates(), and corosync's own timeouts apply then.
+ */
+void cs_end_wait(struct cs *cs, struct qd_ring_id ring, qd_mask live);
+
+/**
+ * Set whether test messages are sent although tokens arrive. Their state is in `test_sent_ms` of the
+ * snapshot. Each one makes an idle corosync pass the token around thirty times, so they are costly.
+ */
+void cs_traffic_test(struct cs *cs, bool wanted);
+
+/**
  * Set this node's liveness message. The helper thread sends it to all members four times per
  * interval until it is replaced. A message that reports nothing is sent only once.
  *
@@ -170,6 +220,20 @@ void cs_values(struct cs *cs, uint32_t node_id, const struct cs_values *local,
 	       struct cs_values ret_reported[QD_NODE_MAX]);
 
 /**
+ * Exchange findings about fence devices with the other daemons. Call this periodically. qdisk 1.0.0
+ * ignores the message.
+ *
+ * @param[out] ret_heard  the newest valid findings that were sent since a daemon last joined or left
+ */
+void cs_proofs(struct cs *cs, const struct cs_proof_table *local, struct cs_proof_table *ret_heard);
+
+/** Return true if `a` replaces `b`. The order is total, and a false success wins within one second. */
+bool cs_proof_is_newer(const struct cs_proof *a, const struct cs_proof *b);
+
+/** Return true if this is a finding of a known kind, with a time in range. */
+bool cs_proof_is_valid(const struct cs_proof *proof);
+
+/**
  * Kill the local corosync immediately, even if it is stalled. The calling thread sends SIGKILL
  * through a pidfd.
  *
@@ -179,7 +243,7 @@ void cs_values(struct cs *cs, uint32_t node_id, const struct cs_values *local,
 int cs_kill_local(struct cs *cs);
 
 /**
- * Copy corosync's runtime configuration, which the helper thread reads after each connection and
+ * Copy corosync's runtime configuration, which the side thread reads after each connection and
  * each change in cmap. Return false, and copy nothing, if it has not been read yet.
  */
 bool cs_config(struct cs *cs, struct qd_cs_config *ret_config);
@@ -191,7 +255,7 @@ bool cs_config(struct cs *cs, struct qd_cs_config *ret_config);
  * Find sbd's watchdog timeout. This reads files, not corosync. An sbd with disks ignores the timeout
  * in its environment file, and uses the one that is stored on them.
  *
- * @param read_disks  use cs_sbd_disks_read() for such an sbd, which the corosync thread must not do
+ * @param read_disks  use cs_sbd_disks_read() for such an sbd, which the side thread must not do
  * @return milliseconds; 0 if sbd is not running; or CS_SBD_NO_LIMIT
  */
 uint32_t cs_sbd_read(bool read_disks);
@@ -209,7 +273,7 @@ uint32_t cs_sbd_disks_read(char *disks);
  * Read corosync's runtime configuration once, for startup and qdiskd -t. A child process does the
  * reading, and the caller blocks for about `deadline_ms` at most, plus the time for
  * cs_sbd_disks_read(). No later change is lost, because
- * the thread of cs_start() reads the configuration again.
+ * the side thread reads the configuration again.
  *
  * @param[out] error  buffer of `size` bytes; receives a message on failure
  * @return 0, or one of these errors:

@@ -76,8 +76,8 @@ bool cs_echo_vote(struct cs_echo *p, const struct cs_vote *vote, bool delivery_p
 {
 	bool waited = p->waits;
 
-	p->waits = vote->cast && !delivery_proven &&
-		   (undone(p) || changes(p, vote->ring, device_timeout_ms, now_ms));
+	p->waits =
+		vote->cast && !delivery_proven && changes(p, vote->ring, device_timeout_ms, now_ms);
 	if (!p->waits)
 		return true;
 	p->vote = *vote;
@@ -90,7 +90,7 @@ bool cs_echo_keep_alive(struct cs_echo *p, uint32_t device_timeout_ms, uint64_t 
 	bool same = qd_ring_id_equal(p->ring, p->vote.ring) &&
 		    !vote_expired(p, device_timeout_ms, now_ms);
 
-	if (!p->waits || (p->cast && same))
+	if (!p->waits)
 		return false;
 	if (!p->keep_alive || !same) {
 		p->in_flight = p->sent + 1;
@@ -107,20 +107,24 @@ bool cs_echo_keep_alive(struct cs_echo *p, uint32_t device_timeout_ms, uint64_t 
 void cs_echo_polled(struct cs_echo *p, const struct cs_vote *vote, bool cast, bool accepted,
 		    uint32_t device_timeout_ms, uint64_t before_ms, uint64_t after_ms)
 {
-	bool sends_message =
-		cast ? undone(p) || changes(p, vote->ring, device_timeout_ms, after_ms) : p->cast;
+	const bool is_change = cast ? changes(p, vote->ring, device_timeout_ms, after_ms) : p->cast;
+	const bool may_restore = cast && undone(p);
 
 	p->repoll = false;
 	if (!accepted)
 		return;
 	p->keep_alive = false;
-	if (sends_message) {
+	if (is_change || may_restore) {
 		p->in_flight = p->sent + 1;
 		p->cast_in_flight = p->cast_in_flight || cast;
-		p->late_in_flight =
-			p->late_in_flight || (cast && after_ms - before_ms > POLL_LATE_MS);
-		p->want = true;
+
+		/* Renewals continue while the token is lost, and must not queue an echo each. */
+		p->want = p->want || is_change || p->sent == p->returned;
 	}
+
+	/* Only a change relies on a recent echo, which a delay would outdate. */
+	if (cast && is_change && after_ms - before_ms > POLL_LATE_MS)
+		p->late_in_flight = true;
 	p->cast = cast;
 	p->ring = vote->ring;
 	p->last = *vote;
@@ -152,14 +156,16 @@ bool cs_echo_returned(struct cs_echo *p, uint64_t number)
 	}
 	if (p->stale && number >= p->stale) {
 		p->stale = 0;
-		p->stale_cast = p->stale_late = p->stale_past = false;
+		p->stale_cast = p->stale_past = false;
 		p->repoll = p->cast;
 	}
 
 	/* A withdrawal that was polled after this echo was sent has not been delivered yet, and
 	 * would undo the cast. The cast therefore waits for the echo that follows the withdrawal. */
-	if (p->in_flight)
+	if (p->in_flight) {
+		p->want = p->want || p->sent < p->in_flight;
 		return false;
+	}
 	p->waits = false;
 	return waited;
 }
@@ -174,7 +180,6 @@ void cs_echo_new_membership(struct cs_echo *p)
 	p->waits = p->repoll = false;
 	p->stale = p->sent + 1;
 	p->stale_cast = p->stale_cast || p->cast_in_flight;
-	p->stale_late = p->stale_late || p->late_in_flight;
 	p->stale_past = p->stale_past || predecessor_cast_in_flight(p);
 	p->in_flight = 0;
 	p->cast_in_flight = p->late_in_flight = p->predecessor_in_flight = false;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Declarations that are private to this directory. Functions that call corosync may block, and run
- * only in the helper thread or in a child process. All times are CLOCK_BOOTTIME.
+ * only in the two threads or in a child process. All times are CLOCK_BOOTTIME.
  */
 #ifndef QD_COROSYNC_INTERNAL_H
 #define QD_COROSYNC_INTERNAL_H
@@ -22,19 +22,23 @@ struct cs_call {
 /** Main function of the helper thread. `cs` is a struct cs. */
 void *cs_thread_main(void *cs);
 
+/** Main function of the side thread. `cs` is a struct cs. */
+void *cs_side_main(void *cs);
+
+/** What the side thread is to do. */
+struct cs_side_requests {
+	uint64_t connection;	/* the number of the helper thread's connection; 0 if it has none */
+	struct qd_ring_id ring; /* of the latest cs_end_wait() */
+	qd_mask live;		/* likewise */
+	bool end_wait;		/* the side thread has not begun that request */
+	bool stop;
+};
+
 /** Make an eventfd readable. Any thread may call this. */
 void cs_wake(int fd);
 
 /** The source of an event in the helper thread's epoll set. */
-enum {
-	CS_EV_WAKEUP,
-	CS_EV_VOTEQUORUM,
-	CS_EV_QUORUM,
-	CS_EV_CMAP,
-	CS_EV_CPG,
-	CS_EV_ENDED,
-	CS_EV_COUNT
-};
+enum { CS_EV_WAKEUP, CS_EV_VOTEQUORUM, CS_EV_QUORUM, CS_EV_CPG, CS_EV_ENDED, CS_EV_COUNT };
 
 /** Record the start of a call. Use CS_CALL() instead of calling this directly. */
 void cs_call_begin(struct cs_call *call);
@@ -60,6 +64,9 @@ struct cs_cmap {
  */
 int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t size);
 
+/** Connect to corosync's statistics, which have a map of their own. Return 0 or -ENOTCONN. */
+int cs_cmap_open_stats(struct cs_cmap *cmap, struct cs_call *call);
+
 /** Close the connection if it is open. */
 void cs_cmap_close(struct cs_cmap *cmap);
 
@@ -75,28 +82,42 @@ int cs_cmap_dispatch(struct cs_cmap *cmap);
  */
 int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *error, size_t size);
 
+/** The state of cs_proofs(). */
+struct cs_proof_exchange {
+	struct cs_proof_table local, heard;
+	bool due; /* `local` must be sent */
+};
+
 /** The connection to corosync. The members are grouped by the threads that may use them. */
 struct cs {
 	/* Constant after cs_start(), except for the atomic interval. */
 	char name[CS_NAME_MAX + 1]; /* of the quorum device */
 	_Atomic uint32_t interval_ms;
 	int event_fd;  /* wakes the caller */
+	int caller_fd; /* an epoll set with event_fd and pid_fd; see cs_fd() */
 	int wakeup_fd; /* wakes the helper thread; edge-triggered and never read */
 	int exit_fd;   /* readable when the helper thread has ended */
 	int epoll_fd;
-	pthread_t thread;
+	int side_wakeup_fd; /* wakes the side thread */
+	int side_exit_fd;   /* readable when the side thread has ended */
+	pthread_t thread, side_thread;
 
-	/* Used by both threads without the lock. */
-	struct cs_call call;
+	/* Shared without the lock. */
+	struct cs_call call;	  /* of the helper thread */
+	_Atomic bool test_wanted; /* see cs_traffic_test() */
+	/* The side thread has seen the token move, so no test message is needed before this time. */
+	_Atomic uint64_t token_moves_until_ms;
 
-	/* Used by both threads under the lock, which is never held during a call that can block. */
+	/* Shared under the lock, which is never held during a call that can block. */
 	pthread_mutex_t lock;
 	struct cs_mailbox mailbox;
+	struct cs_side_requests side;
 	struct qd_corosync published;	     /* the last published copy of `now` */
 	struct cs_updates published_updates; /* the last published copy of `updates` */
 	struct qd_cs_config config;	     /* the last configuration that was read successfully */
 	struct cs_values reported[QD_NODE_MAX]; /* each daemon's settings, at [node ID - 1] */
-	int pid_fd;				/* pidfd of corosync, or -1 */
+	struct cs_proof_exchange proofs;
+	int pid_fd; /* pidfd of corosync, or -1 */
 
 	/* Used only by the helper thread. */
 	struct cs_disk disk;
@@ -120,7 +141,8 @@ struct cs {
 	char kill_reason[CS_REASON_LEN];
 	/* The last membership in whose sync phase end_token_hold() has sent its message. */
 	struct qd_ring_id hold_ended_ring;
-	struct cs_cmap cmap;
+	uint64_t connection; /* counts the connections that have been opened */
+	bool config_awaited; /* the side thread has not reported on this connection yet */
 	struct qd_cs_config local_config; /* the helper thread's own copy of the configuration */
 	bool lost;			  /* the connection has failed and must be closed */
 	bool info_wanted;		  /* the results of votequorum_getinfo() are out of date */
@@ -184,6 +206,37 @@ void cs_cpg_test(struct cs *cs);
 
 /** Send this node's settings to all daemons. A failure is not retried. */
 void cs_cpg_values(struct cs *cs, const struct cs_values *values);
+
+/** Send this node's findings about fence devices, if that is due. */
+void cs_cpg_proofs(struct cs *cs);
+
+/* ---- proofs.c; these functions take the lock ---- */
+
+/** Return true, once, if this node's findings must be sent. `ret_table` is filled in only then. */
+bool cs_proofs_take(struct cs *cs, struct cs_proof_table *ret_table);
+
+/** Merge the valid findings of a message into those that have been heard. */
+void cs_proofs_received(struct cs *cs, const struct cs_proof_table *table);
+
+/* ---- gather.c ---- */
+
+/** What corosync does about its membership, and so what a write of runtime.force_gather would do. */
+enum cs_gather {
+	CS_GATHER_UNKNOWN,   /* the statistics cannot be read */
+	CS_GATHER_NONE,	     /* it waits for the token; a write would make it call all members */
+	CS_GATHER_UNSETTLED, /* it calls them; a write might drop a live one */
+	CS_GATHER_ANSWERED,  /* all live members have answered; a write would drop the others */
+};
+
+/** Read how many packets of any kind have arrived from each of these members, into [node ID - 1]. Return
+ * false if the statistics cannot be read. Only the side thread may call this. */
+bool cs_gather_packets(const struct cs_cmap *stats, qd_mask live,
+		       uint64_t ret_packets[QD_NODE_MAX]);
+
+/** Watch corosync for CS_ANSWER_MS, or two join timeouts if that is longer. `live` does not include this
+ * node. Only the side thread may call this. */
+enum cs_gather cs_gather_watch(const struct cs_cmap *cmap, const struct cs_cmap *stats,
+			       qd_mask live);
 
 /* ---- cfg.c ---- */
 

@@ -11,6 +11,9 @@
  * sent that message, and thus the earliest time at which the acknowledgment can have been made. For
  * the same reason, a node sends a message only after its previous one has returned. Messages with
  * another ring ID are ignored.
+ *
+ * The messages also carry the consent by which a node becomes ready for outage mode without the disk;
+ * see qdiskd/core/guard/consent.c. Like an acknowledgment, a consent names the message that it answers.
  */
 #ifndef QD_COROSYNC_LIVENESS_MSG_H
 #define QD_COROSYNC_LIVENESS_MSG_H
@@ -41,6 +44,9 @@ struct liveness_msg {
 		uint64_t number;  /* 0 if there was no message */
 		bool disk_failed; /* it reports that the peer's quorum disk has failed */
 		uint64_t arrival_ms;
+		enum qd_readiness readiness;
+		/* When this node sent the request to which it consents; 0 if it has no consent. */
+		uint64_t consented_ms;
 	} heard[QD_NODE_MAX];
 };
 

@@ -235,7 +235,7 @@ static int values_read(struct cmap_reader *r)
 
 /*
  * Once sbd's timeout is known, it is not read again. Its file is on a disk that may hang later,
- * which would block this thread and thus this node's votes.
+ * which would block this thread and thus the next registration of the quorum device.
  */
 static int read_once(struct cmap_reader *r)
 {

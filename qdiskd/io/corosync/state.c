@@ -100,10 +100,11 @@ bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b)
 	       a->registered != b->registered || a->device_disabled != b->device_disabled ||
 	       cs_polled_differs(a, b) || a->stale_cast != b->stale_cast ||
 	       a->stale_cast_inherited != b->stale_cast_inherited ||
-	       a->stale_cast_late != b->stale_cast_late || a->vote_in_flight != b->vote_in_flight ||
-	       a->cast_in_flight != b->cast_in_flight ||
+	       a->vote_in_flight != b->vote_in_flight || a->cast_in_flight != b->cast_in_flight ||
 	       a->late_cast_in_flight != b->late_cast_in_flight ||
-	       a->disk_failed != b->disk_failed || a->left != b->left;
+	       a->disk_failed != b->disk_failed || a->left != b->left || a->asking != b->asking ||
+	       a->ready != b->ready || a->unready != b->unready ||
+	       a->consent.nodes != b->consent.nodes;
 }
 
 bool cs_vote_due(const struct cs_vote *vote, uint64_t now_ms)

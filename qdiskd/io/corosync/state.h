@@ -15,6 +15,14 @@ struct cs_send_liveness {
 	struct qd_liveness_msg message;
 };
 
+/** What the side thread has to tell the helper thread. */
+struct cs_side_report {
+	uint64_t connection;	  /* the connection that it concerns; 0 if there is no report */
+	bool config_read;	  /* cs->config has been replaced */
+	bool lost;		  /* cmap's connection has failed */
+	char error[CS_ERROR_LEN]; /* a message to log, or "" */
+};
+
 /** The mailbox: requests that the helper thread has not begun. */
 struct cs_mailbox {
 	bool vote_pending, unregister, stop; /* which requests are present */
@@ -23,6 +31,7 @@ struct cs_mailbox {
 	struct cs_values values; /* settings to send; all zero if there are none */
 	qd_mask kill;		 /* nodes whose corosync is to be killed */
 	char reason[CS_REASON_LEN];
+	struct cs_side_report side;
 };
 
 /** Convert `count` node IDs to a mask. *ret_dropped receives the number of IDs outside 1 to 64. */
@@ -61,7 +70,7 @@ bool cs_state_differs(const struct qd_corosync *a, const struct qd_corosync *b);
 
 /**
  * Return true if the request is a cast that is still valid at `now_ms` (CLOCK_BOOTTIME). Otherwise
- * the vote must be withdrawn. See qdisk-protocol(7), "Vote".
+ * the vote must be withdrawn. See doc/protocol.txt, "Vote".
  */
 bool cs_vote_due(const struct cs_vote *vote, uint64_t now_ms);
 

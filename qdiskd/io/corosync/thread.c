@@ -58,11 +58,14 @@ static void cs_publish(struct cs *cs)
 		cs_wake(cs->event_fd);
 }
 
-/* Replace the pidfd that cs_kill_local() uses. `pid_fd` may be -1. */
+/* Replace the pidfd that cs_get_state() and cs_kill_local() use. `pid_fd` may be -1. */
 static void cs_pid_fd_set(struct cs *cs, int pid_fd)
 {
+	struct epoll_event ended = { .events = EPOLLIN | EPOLLONESHOT };
 	int old;
 
+	/* Without this, the caller notices an exit at its next tick. */
+	(void)epoll_ctl(cs->caller_fd, EPOLL_CTL_ADD, pid_fd, &ended);
 	(void)pthread_mutex_lock(&cs->lock);
 	old = cs->pid_fd;
 	cs->pid_fd = pid_fd;
@@ -88,11 +91,20 @@ static uint32_t cs_pid_of(int fd)
  */
 static void cs_unwatch(struct cs *cs)
 {
-	const int fds[] = { cs->cpg_fd, cs->votequorum_fd, cs->quorum_fd, cs->cmap.fd };
+	const int fds[] = { cs->cpg_fd, cs->votequorum_fd, cs->quorum_fd };
 
 	/* The call fails for a connection that was not opened or not watched, which is harmless. */
 	for (size_t i = 0; i < sizeof(fds) / sizeof(fds[0]); i++)
 		(void)epoll_ctl(cs->epoll_fd, EPOLL_CTL_DEL, fds[i], NULL);
+}
+
+/* Make the side thread open a connection with this number, or close its own if that is 0. */
+static void side_connection_set(struct cs *cs, uint64_t connection)
+{
+	(void)pthread_mutex_lock(&cs->lock);
+	cs->side.connection = connection;
+	(void)pthread_mutex_unlock(&cs->lock);
+	cs_wake(cs->side_wakeup_fd);
 }
 
 static void cs_disconnect(struct cs *cs)
@@ -102,7 +114,7 @@ static void cs_disconnect(struct cs *cs)
 	cs_state_reset(&cs->now);
 	cs_publish(cs); /* publish before closing, which may take a moment */
 	cs_unwatch(cs);
-	cs_cmap_close(&cs->cmap);
+	side_connection_set(cs, 0);
 	cs_cpg_close(cs);
 	cs_quorum_close(cs);
 	cs->lost = false;
@@ -118,18 +130,19 @@ static int cs_watch(struct cs *cs, int fd, uint32_t what, uint32_t events)
 	return epoll_ctl(cs->epoll_fd, EPOLL_CTL_ADD, fd, &event) < 0 ? -errno : 0;
 }
 
-static void cs_config_update(struct cs *cs)
+/* Apply the side thread's report, unless it concerns an earlier connection. */
+static void side_report_apply(struct cs *cs, const struct cs_side_report *report)
 {
-	char error[CS_ERROR_LEN];
-	int rc = cs_cmap_read(&cs->cmap, &cs->local_config, error, sizeof(error));
-
-	if (rc < 0) {
-		cs->lost = cs->lost || rc == -ENOTCONN;
-		cs_state_error(&cs->updates, "%s", error);
+	if (!cs->now.connected || report->connection != cs->connection)
 		return;
-	}
+	cs->config_awaited = false;
+	cs->lost = cs->lost || report->lost;
+	if (report->error[0])
+		cs_state_error(&cs->updates, "%s", report->error);
+	if (!report->config_read)
+		return;
 	(void)pthread_mutex_lock(&cs->lock);
-	cs->config = cs->local_config;
+	cs->local_config = cs->config;
 	(void)pthread_mutex_unlock(&cs->lock);
 	cs->updates.config_changes++;
 	cs->info_wanted = true;
@@ -137,8 +150,6 @@ static void cs_config_update(struct cs *cs)
 
 static void cs_connect(struct cs *cs)
 {
-	char error[CS_ERROR_LEN];
-
 	cs->retry_ms = clock_now_ms() + CS_CONNECT_MS;
 	if (cs_quorum_open(cs) < 0) {
 		cs_quorum_close(cs);
@@ -146,14 +157,9 @@ static void cs_connect(struct cs *cs)
 		cs_state_reset(&cs->now);
 		return;
 	}
-	cs->lost = cs_cmap_open(&cs->cmap, &cs->call, error, sizeof(error)) < 0;
-	if (cs->lost)
-		cs_state_error(&cs->updates, "%s", error);
-	cs->lost = cs->lost || cs_cpg_open(cs) < 0 ||
-		   cs_watch(cs, cs->cpg_fd, CS_EV_CPG, EPOLLIN) < 0 ||
+	cs->lost = cs_cpg_open(cs) < 0 || cs_watch(cs, cs->cpg_fd, CS_EV_CPG, EPOLLIN) < 0 ||
 		   cs_watch(cs, cs->votequorum_fd, CS_EV_VOTEQUORUM, EPOLLIN) < 0 ||
-		   cs_watch(cs, cs->quorum_fd, CS_EV_QUORUM, EPOLLIN) < 0 ||
-		   cs_watch(cs, cs->cmap.fd, CS_EV_CMAP, EPOLLIN) < 0;
+		   cs_watch(cs, cs->quorum_fd, CS_EV_QUORUM, EPOLLIN) < 0;
 	if (cs->lost)
 		return;
 	cs->now.instance = cs_pid_of(cs->votequorum_fd);
@@ -168,7 +174,8 @@ static void cs_connect(struct cs *cs)
 	cs->retry_ms = 0;	     /* register at once */
 	cs->info_wanted = true;
 	cs_publish(cs); /* publish first, because registering may wait for totem */
-	cs_config_update(cs);
+	cs->config_awaited = true;
+	side_connection_set(cs, ++cs->connection);
 }
 
 static void cs_vote_apply(struct cs *cs, const struct cs_mailbox *mailbox)
@@ -208,13 +215,6 @@ static void cs_kill_apply(struct cs *cs, const struct cs_mailbox *mailbox)
 	cs->kill = 0;
 }
 
-/* Return true if the liveness message has any content, and must therefore be repeated. */
-static bool cs_has_liveness(const struct cs *cs)
-{
-	return cs->liveness.message.disk_failed || cs->liveness.message.probe ||
-	       cs->liveness.message.acked;
-}
-
 static bool liveness_msg_due(const struct cs *cs)
 {
 	/* Only one liveness message is in flight at a time. */
@@ -224,18 +224,20 @@ static bool liveness_msg_due(const struct cs *cs)
 		return true;
 
 	/* A message that has something to report is repeated periodically. */
-	return cs_has_liveness(cs) && clock_now_ms() >= cs->liveness_due_ms;
+	return qd_liveness_msg_repeats(&cs->liveness.message) &&
+	       clock_now_ms() >= cs->liveness_due_ms;
 }
 
 /*
  * Return true if the quorum device may be registered. The message that the previous daemon has
  * unregistered its device may still be in flight. If it arrived after a new registration, it would
  * erase the device's name, and the vote would be lost until corosync restarts. Registration
- * therefore waits for the first echo, unless the previous device is still registered.
+ * therefore waits for the first echo, unless the previous device is still registered. It also waits
+ * for the configuration, because a vote depends on this corosync's timeouts.
  */
 static bool may_register(const struct cs *cs)
 {
-	return cs->echo.returned != 0 || cs->echo.predecessor_in_flight;
+	return !cs->config_awaited && (cs->echo.returned != 0 || cs->echo.predecessor_in_flight);
 }
 
 /* Return true if the connection to corosync is open and has not failed. Any call to corosync may
@@ -243,6 +245,12 @@ static bool may_register(const struct cs *cs)
 static bool is_connected(const struct cs *cs)
 {
 	return cs->votequorum && !cs->lost;
+}
+
+/* Return true if CPG may be used. Handling its messages takes this node's ID from the configuration. */
+static bool may_send(const struct cs *cs)
+{
+	return is_connected(cs) && !cs->config_awaited && !cs->now.syncing;
 }
 
 /* Return true if an attempt to register the quorum device must be made now. */
@@ -257,6 +265,7 @@ static bool registration_due(const struct cs *cs)
 /* Do all work that is due. This runs after every wakeup, regardless of its cause. */
 static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 {
+	side_report_apply(cs, &mailbox->side);
 	if (!cs->votequorum && clock_now_ms() >= cs->retry_ms)
 		cs_connect(cs);
 	if (mailbox->unregister)
@@ -274,7 +283,6 @@ static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 	for (unsigned i = 0; i < CS_INFO_MAX && is_connected(cs) && cs->info_wanted; i++)
 		cs_info(cs);
 	cs->now.stale_cast = cs->echo.stale_cast;
-	cs->now.stale_cast_late = cs->echo.stale_late;
 	cs->now.stale_cast_inherited = cs->echo.stale_past;
 	cs->now.vote_in_flight = cs_echo_vote_in_flight(&cs->echo);
 	cs->now.cast_in_flight = cs_echo_cast_in_flight(&cs->echo);
@@ -283,13 +291,15 @@ static void cs_work(struct cs *cs, struct cs_mailbox *mailbox)
 	cs_publish(cs);
 	if (is_connected(cs))
 		cs_kill_apply(cs, mailbox);
-	if (is_connected(cs) && cs->echo.want && !cs->now.syncing)
+	if (may_send(cs) && cs->echo.want)
 		cs_cpg_echo(cs);
-	if (is_connected(cs) && liveness_msg_due(cs) && !cs->now.syncing)
+	if (may_send(cs) && liveness_msg_due(cs))
 		cs_cpg_liveness(cs);
-	if (is_connected(cs) && mailbox->values.value[0] && !cs->now.syncing)
+	if (may_send(cs) && mailbox->values.value[0])
 		cs_cpg_values(cs, &mailbox->values);
-	if (is_connected(cs) && !cs->now.syncing)
+	if (may_send(cs))
+		cs_cpg_proofs(cs);
+	if (may_send(cs))
 		cs_cpg_test(cs);
 	if (cs->lost)
 		cs_disconnect(cs);
@@ -316,16 +326,15 @@ static int cs_until(uint64_t at_ms)
  */
 static int cs_timeout(const struct cs *cs)
 {
-	bool may_send = cs->votequorum && !cs->now.syncing;
-
 	/* An echo or a new liveness message is waiting to be sent. */
-	if (may_send && cs->echo.want)
+	if (may_send(cs) && cs->echo.want)
 		return CS_ECHO_MS;
-	if (may_send && cs->liveness.pending && !cs->liveness_msg.in_flight)
+	if (may_send(cs) && cs->liveness.pending && !cs->liveness_msg.in_flight)
 		return CS_ECHO_MS;
 
 	/* The current liveness message must be repeated. */
-	if (may_send && cs_has_liveness(cs) && !cs->liveness_msg.in_flight)
+	if (may_send(cs) && qd_liveness_msg_repeats(&cs->liveness.message) &&
+	    !cs->liveness_msg.in_flight)
 		return cs_until(cs->liveness_due_ms);
 
 	/* Neither a connection nor a registration is left to retry. */
@@ -336,14 +345,13 @@ static int cs_timeout(const struct cs *cs)
 
 static void cs_dispatch(struct cs *cs, const struct epoll_event *events, int count)
 {
-	bool quorum = false, cmap = false, cpg = false, hangup = false;
+	bool quorum = false, cpg = false, hangup = false;
 
 	for (int i = 0; i < count; i++) {
 		if (events[i].data.u32 == CS_EV_ENDED)
 			cs->now.process_exited = hangup = true;
 		quorum = quorum || events[i].data.u32 == CS_EV_VOTEQUORUM ||
 			 events[i].data.u32 == CS_EV_QUORUM;
-		cmap = cmap || events[i].data.u32 == CS_EV_CMAP;
 		cpg = cpg || events[i].data.u32 == CS_EV_CPG;
 		hangup = hangup || (events[i].events & (EPOLLHUP | EPOLLERR));
 	}
@@ -351,13 +359,9 @@ static void cs_dispatch(struct cs *cs, const struct epoll_event *events, int cou
 		return;
 	if (quorum)
 		cs_quorum_dispatch(cs);
-	if (cmap && cs_cmap_dispatch(&cs->cmap) < 0)
-		cs->lost = true;
 	if (cpg)
 		cs_cpg_dispatch(cs);
 	cs->lost = cs->lost || hangup;
-	if (!cs->lost && cs->cmap.changed)
-		cs_config_update(cs);
 }
 
 void *cs_thread_main(void *arg)
@@ -369,13 +373,13 @@ void *cs_thread_main(void *arg)
 	for (;;) {
 		int count = epoll_wait(cs->epoll_fd, events, CS_EV_COUNT, cs_timeout(cs));
 
+		/* In this order, no request that arrives after the retraction of a consent gets one. */
 		cs_dispatch(cs, events, count);
 		cs_mailbox_fetch(cs, &mailbox);
 		if (mailbox.stop)
 			break;
 		cs_work(cs, &mailbox);
 	}
-	cs_cmap_close(&cs->cmap);
 	cs_cpg_leave(cs);
 	cs_cpg_close(cs);
 	cs_quorum_close(cs);

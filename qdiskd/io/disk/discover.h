@@ -79,7 +79,7 @@ struct discover_list {
  *
  * Devices that another device holds, such as the paths of a multipath map or the members of an
  * array, are left out. Blocks until the slowest device has responded, for at most
- * DISCOVER_DEADLINE_MS in each round. See mkqdisk(8), "Listing".
+ * DISCOVER_DEADLINE_MS in each round. See mkqdisk(8), option -L.
  *
  * @param label  list only the disks with this label; NULL for all
  * @return 0, or a negative errno if the scan itself failed

@@ -87,30 +87,13 @@ bool fence_agent_uses_keys(struct fence_session *s, enum fence_source source, co
 enum fence_effect fence_agent_effect(struct fence_session *s, enum fence_source source,
 				     const char *agent, const char *args)
 {
-	const struct clusterconf_agent *metadata;
-	char value[CLUSTERCONF_WORD_LEN];
+	const struct qd_config *config = source == FENCE_IN_CONF ? s->task.config : NULL;
+	const bool unfences =
+		config && fence_device_unfences(config, qd_config_node_of(config, s->task.node_id),
+						agent, args);
 
-	if (agent_has_trait(agent, AGENT_POWER_PLUGIN))
-		return FENCE_EFFECT_POWER;
-	metadata = fence_agent_metadata(s, source, agent);
-	if (agent_has_trait(agent, AGENT_NO_EFFECT))
-		return FENCE_EFFECT_NONE;
-
-	/* The node keeps running if the agent needs unfencing or only cuts the network, as
-	 * fence_azure_arm does with network_fencing. */
-	if (metadata->fabric_fencing || fence_agent_uses_keys(s, source, agent) ||
-	    agent_has_trait(agent, AGENT_CUTS_NETWORK))
-		return FENCE_EFFECT_STORAGE;
-	if (agent_args_get(args, "network_fencing network-fencing", value, sizeof(value)) &&
-	    !qd_text_is_one_of(value, strlen(value), "0 no off false"))
-		return FENCE_EFFECT_STORAGE;
-
-	/* A power agent can reboot the node and can report whether it is on. */
-	if (metadata->has_reboot && metadata->has_status)
-		return FENCE_EFFECT_POWER;
-	if (agent_has_trait(agent, AGENT_STOPS_WITHOUT_STATUS))
-		return FENCE_EFFECT_POWER;
-	return FENCE_EFFECT_UNKNOWN;
+	return fence_effect_of(agent, unfences || fence_args_cut_network(args),
+			       fence_agent_metadata(s, source, agent));
 }
 
 /* ---- Timeouts ---- */

@@ -99,20 +99,6 @@ static bool reservation_holds(struct fence_session *s, const struct step *step)
 	return false;
 }
 
-/* Return true if the node unfences itself with this very device. Such a device rightly reports a
- * running node as off, until the node is unfenced. The node itself notices a wrong port or key. */
-static bool step_also_unfences(const struct qd_config *config, const struct qd_config_node *victim,
-			       const struct step *step)
-{
-	for (uint32_t i = 0; i < victim->unfence_count; i++) {
-		if (strcmp(qd_config_text(config, victim->unfence[i].agent), step->agent) == 0 &&
-		    agent_args_same_target(qd_config_text(config, victim->unfence[i].args),
-					   step->args))
-			return true;
-	}
-	return false;
-}
-
 /* Run a device that reboots the node or turns it off, and record its effect. */
 static bool step_fence(struct fence_session *s, const struct step *step, const char *action,
 		       struct progress *progress)
@@ -120,7 +106,9 @@ static bool step_fence(struct fence_session *s, const struct step *step, const c
 	const struct qd_config_node *victim = qd_config_node_of(s->task.config, s->task.node_id);
 	enum fence_effect effect;
 
-	if (!step_also_unfences(s->task.config, victim, step) &&
+	/* A device with which the node unfences itself rightly reports it as off until then. The node
+	 * itself notices a wrong port or key. */
+	if (!fence_device_unfences(s->task.config, victim, step->agent, step->args) &&
 	    !fence_device_trusted(s, victim->name, step->agent, step->args))
 		return false;
 	if (!step_run(s, step, action))
@@ -228,7 +216,8 @@ static enum fence_outcome method_outcome(const struct fence_session *s, uint32_t
 		fence_log(
 			s, FENCE_MSG_REASON,
 			"fence %s: no agent of method %u is known to cut the power, so the node "
-			"counts as fenced but possibly running; see qdisk-protocol(7), \"Fencing\"",
+			"counts as fenced but possibly running; see qdisk(5), \"Power and storage "
+			"fencing\"",
 			s->task.name, index);
 		return FENCE_SUCCEEDED;
 	}

@@ -34,6 +34,7 @@ struct device {
 	const struct cib_device *hint; /* NULL if the CIB does not have the device */
 	enum health health;
 	const char *finding; /* a static text that follows the device's name in a message */
+	int code;	     /* the exit status of its query; -1 if there is none */
 	bool asked;	     /* `job` has been started, and its result has not been taken */
 	struct runner_job job;
 };
@@ -94,6 +95,7 @@ static void device_add(struct examination *x, const char *id)
 	x->count++;
 	(void)snprintf(device->id, sizeof(device->id), "%s", id);
 	device->hint = cib_device_find(x->cib, id);
+	device->code = -1;
 	if (is_auxiliary(agent_of(device)))
 		device_set(device, AUXILIARY, "is not tested, because it fences no running node");
 	else if (strcmp(id, "watchdog") == 0 || agent_has_trait(agent_of(device), AGENT_WATCHDOG))
@@ -287,6 +289,7 @@ static bool query_poll(struct examination *x, struct device *device)
 		return true;
 	code = runner_job_finish(&x->s->runner, &device->job, limit_ms);
 	device->asked = false;
+	device->code = code;
 	if (code == 0 && clock_now_ms() - device->job.start_ms > FENCE_PROBE_TIMEOUT_MS)
 		device_set(device, WORKS, "answers, the node is on, but " FENCE_TOO_SLOW_TO_PROBE);
 	else if (code == 0)
@@ -317,6 +320,23 @@ static void queries_run(struct examination *x)
 	queries_start(x);
 	while (queries_poll(x))
 		continue;
+}
+
+static bool isolates(const struct device *device)
+{
+	return device->hint && device->hint->isolates;
+}
+
+static void power_note(const struct examination *x)
+{
+	for (const struct device *device = x->device; device < x->device + x->count; device++) {
+		if (strcmp(device->id, "watchdog") == 0)
+			continue;
+		fence_power_note(x->s, agent_of(device), isolates(device),
+				 device->code == 0			  ? FENCE_STATUS_ON
+				 : device->code == PACEMAKER_REPORTED_OFF ? FENCE_STATUS_OFF
+									  : FENCE_STATUS_FAILED);
+	}
 }
 
 /* ---- The test ---- */
@@ -379,6 +399,7 @@ static enum fence_outcome test_run(struct examination *x)
 	if (x->s->periodic)
 		keys_skip(x);
 	queries_run(x);
+	power_note(x);
 	one_fails = findings_send(x);
 
 	/* The answer "off" has counted as a failure. */
@@ -413,6 +434,38 @@ bool fence_pacemaker_has_own_devices(struct fence_session *s)
 			return false;
 	}
 	return cib && cib_has_fencing(cib, node);
+}
+
+/* ---- The node's power ---- */
+
+/* The test has shown that these devices can be asked, so no time is spent on their metadata. */
+static bool power_ask(struct examination *x)
+{
+	x->is_probe = true;
+	if (fencer_obstacle(x) || !devices_list(x))
+		return false;
+	for (struct device *device = x->device; device < x->device + x->count; device++) {
+		device->asked = device->health == SILENT && !would_stay_occupied(x, device) &&
+				fence_power_concerns(agent_of(device), isolates(device));
+		if (device->asked)
+			pacemaker_query_start(&x->s->runner, device->id, x->name, x->timeout_ms,
+					      &device->job);
+	}
+	while (queries_poll(x))
+		continue;
+	power_note(x);
+	return true;
+}
+
+enum fence_outcome fence_power_of_pacemaker(struct fence_session *s)
+{
+	struct examination *x =
+		examination_new(s, s->task.node_id, s->task.name, s->task.base_timeout_ms);
+
+	if (!x || !power_ask(x))
+		s->power_answers |= 1u << FENCE_STATUS_FAILED;
+	free(x);
+	return FENCE_SUCCEEDED;
 }
 
 /* ---- This node's reservation keys ---- */

@@ -15,7 +15,8 @@ bool fence_node_has_power_device(struct fence_session *s, const struct cib *cib,
 				 const struct cib_node *node)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (cib_device_is_used(cib, d, node) && fence_agent_powers_off(s, d->agent))
+		if (cib_device_is_used(cib, d, node) && !d->isolates &&
+		    fence_agent_powers_off(s, d->agent))
 			return true;
 	}
 	return false;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Find out how well this node is placed to run the services after a network failure.
  *
- * The daemon starts these probes when corosync's traffic stalls (daemon/probe.c). Each sends its
+ * The daemon starts these probes when corosync's traffic stalls (qd_prober.h). Each sends its
  * findings as a FENCE_MSG_RESULT. An inconclusive probe sends nothing. */
 #include "session.h"
 

@@ -9,12 +9,13 @@
  *	by_pacemaker.c	have Pacemaker fence a node with its devices in the CIB
  *	pacemaker_devices.c
  *			have Pacemaker test those devices
+ *	power_state.c	find out whether a node's machine is off
  *	probe.c		probe this node's surroundings after a network failure
  *	output.c	quote the output of a failed command
  *	redact.c	keep passwords out of messages
  *
  * Pacemaker starts services on the strength of a success, so these functions report a failure
- * whenever they are in doubt. The rules are in qdisk-protocol(7), "Fencing". */
+ * whenever they are in doubt. The rules are in doc/protocol.txt, "Fencing". */
 #ifndef QD_FENCE_SESSION_H
 #define QD_FENCE_SESSION_H
 
@@ -22,7 +23,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "io/config/agent_metadata.h"
+#include "io/config/fence_effect.h"
 #include "io/pacemaker/cib.h"
 #include "io/system/runner_job.h"
 #include "task.h"
@@ -59,6 +60,8 @@ struct fence_session {
 	struct clusterconf_agent metadata;
 	int metadata_status; /* the exit status of the agent when it was asked for `metadata` */
 	bool probe_assumes;  /* a device has passed the probe only because it cannot be asked */
+	unsigned
+		power_answers; /* a bit for each enum fence_status that fence_power_note() has had */
 	bool cib_tried, cib_valid;
 	struct cib cib;
 };
@@ -78,7 +81,7 @@ struct fence_session *fence_session_new(const struct fence_task *task, const cha
 /** Kill the session's commands and release it. NULL is accepted. */
 void fence_session_free(struct fence_session *s);
 
-/** Block SIGTERM, SIGINT, SIGHUP and SIGPIPE for good, so that they end a fencing operation only at
+/** Block SIGTERM, SIGINT, SIGHUP and SIGPIPE, so that they end a fencing operation only at
  * a safe point. Call this before the session runs its first command. */
 void fence_signals_defer(void);
 
@@ -109,14 +112,6 @@ void fence_log_output(const struct fence_session *s, const char *agent, const ch
 
 /* ---- agent.c ---- */
 
-/** What a successful "off" or "reboot" by an agent does to the node. */
-enum fence_effect {
-	FENCE_EFFECT_UNKNOWN, /* the agent's metadata does not say */
-	FENCE_EFFECT_NONE,    /* the agent only checks a condition for the devices after it */
-	FENCE_EFFECT_STORAGE, /* the node loses access to shared storage, and may keep running */
-	FENCE_EFFECT_POWER,   /* the node stops running */
-};
-
 /** What a device reports about the node. */
 enum fence_status {
 	FENCE_STATUS_ON,
@@ -134,7 +129,8 @@ const struct clusterconf_agent *fence_agent_metadata(struct fence_session *s,
 /** Return true if the agent is not installed. */
 bool fence_agent_missing(struct fence_session *s, enum fence_source source, const char *agent);
 
-/** Determine an agent's effect from its metadata and from its key=value lines in `args`. */
+/** Return fence_effect_of() an agent for the task's node, with its metadata. `args` are the key=value
+ * lines of a device in cluster.conf, or "". */
 enum fence_effect fence_agent_effect(struct fence_session *s, enum fence_source source,
 				     const char *agent, const char *args);
 
@@ -256,20 +252,8 @@ enum fence_outcome fence_own_access(struct fence_session *s, const char *agent);
  */
 enum fence_outcome fence_pacemaker_accept(struct fence_session *s);
 
-/** Return FENCE_PENDING if Pacemaker is fencing the task's node, and otherwise FENCE_UNDEFINED. */
-enum fence_outcome fence_pacemaker_history(struct fence_session *s);
-
 /**
- * Wait for the operation with which Pacemaker is fencing the task's node. If it succeeds, the daemon
- * ends this task.
- *
- * @return FENCE_FAILED; FENCE_PENDING if the operation has outlasted the timeouts of all devices
- */
-enum fence_outcome fence_pacemaker_wait(struct fence_session *s);
-
-/**
- * Have Pacemaker fence the task's node, or wait as above if it is already doing so.
- * With task.dropped_by_quorum, first give Pacemaker's controller up to 3 s to request that itself.
+ * Have Pacemaker fence the task's node, and wait for the result.
  *
  * @return an outcome that counts as fenced; FENCE_FAILED; FENCE_UNDEFINED if the cluster does not use
  *         Pacemaker
@@ -283,9 +267,6 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s);
  *         FENCE_UNDEFINED if it is not installed
  */
 enum fence_outcome fence_pacemaker_confirm(struct fence_session *s);
-
-/** Carry out FENCE_TASK_PROBE_HISTORY for the task's node. Always return FENCE_SUCCEEDED. */
-enum fence_outcome fence_pacemaker_progress(struct fence_session *s);
 
 /* ---- pacemaker_devices.c ---- */
 
@@ -305,6 +286,10 @@ bool fence_pacemaker_has_own_devices(struct fence_session *s);
 /** Make the same test as a probe, with a short timeout. See fence_probe_device(). Unless `may_log_in`
  * is true, the devices are only pinged. */
 enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in);
+
+/** Have the local Pacemaker ask its devices for the power of the task's node within
+ * task.base_timeout_ms, and record the answers with fence_power_note(). Always return FENCE_SUCCEEDED. */
+enum fence_outcome fence_power_of_pacemaker(struct fence_session *s);
 
 /** Carry out fence_probe_race() with Pacemaker's devices. Return true if they answer. */
 bool fence_pacemaker_devices_answer(struct fence_session *s);
@@ -397,6 +382,26 @@ bool fence_success_cuts_power(struct fence_session *s, const struct cib *cib,
 /** Return true if Pacemaker's fencing is enabled, has a device that turns each of `nodes` off, and
  * has none that may leave a node running. The agents are run to read their metadata. */
 bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, qd_mask nodes);
+
+/* ---- power_state.c ---- */
+
+/** Return true if a device with this agent may cut the power. `isolates` is as for fence_effect_of(). */
+bool fence_power_concerns(const char *agent, bool isolates);
+
+/** Record one device's answer about the task's node. That of an agent which is not known to speak for
+ * the machine counts as a failure. */
+void fence_power_note(struct fence_session *s, const char *agent, bool isolates,
+		      enum fence_status status);
+
+/** Send the enum qd_power that follows from the recorded answers as a FENCE_MSG_RESULT. */
+void fence_power_send(const struct fence_session *s);
+
+/** Ask the devices in the methods of the task's node, and record their answers. Always return
+ * FENCE_SUCCEEDED. */
+enum fence_outcome fence_power_of_methods(struct fence_session *s);
+
+/** Do the same for those devices and for Pacemaker's own. */
+enum fence_outcome fence_power_of_both(struct fence_session *s);
 
 /* ---- output.c, redact.c ---- */
 

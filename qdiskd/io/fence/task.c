@@ -12,7 +12,7 @@
 
 #include "io/config/agent_args.h"
 #include "io/pacemaker/cib.h"
-#include "io/pacemaker/listener.h"
+#include "io/pacemaker/fencer_client.h"
 #include "io/system/libexec.h"
 
 /* The helper limits each command itself. This deadline only removes a helper that hangs. */
@@ -27,7 +27,8 @@ struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id
 				    .name = name,
 				    .base_timeout_ms = FENCE_BASE_TIMEOUT_MS,
 				    .cib_path = CIB_FILE,
-				    .untrusted_dir = FENCE_UNTRUSTED_DIR };
+				    .untrusted_dir = FENCE_UNTRUSTED_DIR,
+				    .proof_dir = FENCE_PROOF_DIR };
 }
 
 enum qd_fence_result fence_result_of(enum fence_outcome outcome)
@@ -90,16 +91,14 @@ static char *task_describe(const struct fence_task *task)
 		      task->name);
 	(void)fprintf(out, "timeout %u\ncib %s\nuntrusted %s\n", task->base_timeout_ms,
 		      task->cib_path, task->untrusted_dir);
-	if (task->was_pending)
-		(void)fputs("was-pending\n", out);
 	if (task->leave_off)
 		(void)fputs("leave-off\n", out);
 	if (task->has_quorum)
 		(void)fputs("has-quorum\n", out);
 	if (task->answers_early)
 		(void)fputs("answers-early\n", out);
-	if (task->dropped_by_quorum)
-		(void)fputs("dropped-by-quorum\n", out);
+	if (task->proof)
+		(void)fprintf(out, "proof %s\n", task->proof);
 	node_write(out, task->config, task->node_id);
 	if (task->self_id != task->node_id)
 		node_write(out, task->config, task->self_id);
@@ -177,22 +176,20 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->self_id = (uint32_t)strtoul(value, NULL, 10);
 	else if (strcmp(key, "name") == 0)
 		task->name = value;
-	else if (strcmp(key, "was-pending") == 0)
-		task->was_pending = true;
 	else if (strcmp(key, "leave-off") == 0)
 		task->leave_off = true;
 	else if (strcmp(key, "has-quorum") == 0)
 		task->has_quorum = true;
 	else if (strcmp(key, "answers-early") == 0)
 		task->answers_early = true;
-	else if (strcmp(key, "dropped-by-quorum") == 0)
-		task->dropped_by_quorum = true;
 	else if (strcmp(key, "timeout") == 0)
 		task->base_timeout_ms = (uint32_t)strtoul(value, NULL, 10);
 	else if (strcmp(key, "cib") == 0)
 		task->cib_path = value;
 	else if (strcmp(key, "untrusted") == 0)
 		task->untrusted_dir = value;
+	else if (strcmp(key, "proof") == 0)
+		task->proof = value;
 	else
 		return false;
 	return true;
@@ -210,7 +207,12 @@ int fence_task_parse(char *text, struct qd_config *ret_config, struct fence_task
 
 		if (strcmp(key, "end") == 0)
 			return 0;
-		if (!task_line_parse(ret_task, key, value) && !node_line_parse(&p, key, value))
+		if (task_line_parse(ret_task, key, value) || node_line_parse(&p, key, value))
+			continue;
+
+		/* After an upgrade, the running daemon may be of another release and have other flags.
+		 * A flag is a single word before the first node. */
+		if (line || p.node)
 			break;
 	}
 	return -EINVAL;
@@ -301,11 +303,12 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 
 int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
 {
-	const struct runner_command command = { .deadline_ms = UINT32_MAX };
+	const struct runner_command command = { .args = { "listen" }, .deadline_ms = UINT32_MAX };
 
-	_Static_assert(LISTENER_PREFIX == FENCE_MSG_RESULT, "a report must arrive as a result");
-	_Static_assert(LISTENER_WARNING == FENCE_MSG_OUTPUT, "a warning must arrive as output");
-	return program_start(helper, runner, LISTENER_PROGRAM, command, now_ms);
+	_Static_assert((char)LISTENER_EVENT == (char)FENCE_MSG_RESULT, "an event is a result");
+	_Static_assert((char)LISTENER_VIEW == (char)FENCE_MSG_SURVEY, "a view is a survey");
+	_Static_assert((char)LISTENER_WARNING == (char)FENCE_MSG_OUTPUT, "a warning is output");
+	return program_start(helper, runner, FENCER_CLIENT, command, now_ms);
 }
 
 void fence_helper_stop(struct fence_helper *helper, struct runner *runner)

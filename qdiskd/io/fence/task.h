@@ -16,6 +16,7 @@
 #include <stdint.h>
 
 #include "qd_config.h"
+#include "qd_protocol.h"
 #include "io/system/runner.h"
 
 /** Name of the helper program. */
@@ -27,6 +28,9 @@
 /** Where the fence devices that have failed their test are recorded. */
 #define FENCE_UNTRUSTED_DIR "/var/lib/qdisk/untrusted"
 
+/** Where the newest finding about each node's fence devices is kept. */
+#define FENCE_PROOF_DIR "/var/lib/qdisk/proven"
+
 /** This file exists once this node has been unfenced since it booted. */
 #define FENCE_UNFENCED_FILE "/run/qdiskd/unfenced"
 
@@ -34,9 +38,8 @@
 #define FENCE_MSG_LEN 1024u
 
 /** The names of the tasks, as passed to the helper. */
-#define FENCE_TASK_HISTORY	  "history"	   /* check for a fencing operation by Pacemaker */
-#define FENCE_TASK_WAIT		  "wait"	   /* wait for such an operation */
-#define FENCE_TASK_ACCEPT	  "accept"	   /* decide what its success proves */
+#define FENCE_TASK_ACCEPT	  "accept"	   /* decide what a success of Pacemaker proves */
+#define FENCE_TASK_CONFIRM	  "confirm"	   /* tell Pacemaker that the node is down */
 #define FENCE_TASK_METHODS	  "methods"	   /* fence with the methods of cluster.conf */
 #define FENCE_TASK_PACEMAKER	  "pacemaker"	   /* ask Pacemaker to fence */
 #define FENCE_TASK_WAKE		  "wake"	   /* make Pacemaker run its scheduler */
@@ -50,15 +53,25 @@
 /** Report corosync's links. The FENCE_MSG_RESULT has the masks of cs_links_down() in hexadecimal. */
 #define FENCE_TASK_LINKS "links"
 
-/** The tasks on the record of a node's false success. Each sends a FENCE_MSG_RESULT with three parts: 1
+/** Read the block devices of this node's services. The FENCE_MSG_RESULT has an enum qd_storage in
+ * decimal, a space, and the path of a device that is lost. There is none if Pacemaker does not answer. */
+#define FENCE_TASK_STORAGE "storage"
+
+/** The tasks on the record of a node's false success. Each sends a FENCE_MSG_RESULT with four parts: 1
  * if a success of Pacemaker means a loss of power or else 0, 1 if a recorded false success applies to
- * the present devices or else 0, and the names of the devices in question. */
+ * the present devices or else 0, their digest in hexadecimal, which is 0 if there are none, and the
+ * names of the devices in question. */
 #define FENCE_TASK_TRUST_REVIEW	 "trust-review"
 #define FENCE_TASK_TRUST_REVOKE	 "trust-revoke"	 /* first record one for the present devices */
 #define FENCE_TASK_TRUST_RESTORE "trust-restore" /* first remove the record */
 
 /** The printf() format of that record's path. It takes the directory and the node's ID. */
 #define FENCE_FALSE_SUCCESS_FILE "%s/false-success.%u"
+
+/** Write fence_task.proof to the node's file, whose path has this format. It takes the directory and the
+ * node's ID. */
+#define FENCE_TASK_PROOF_SAVE "proof-save"
+#define FENCE_PROOF_FILE      "%s/node.%u"
 
 /** The probes by which partitions are ranked. */
 #define FENCE_TASK_PROBE_DEVICE	   "probe-device"
@@ -73,13 +86,14 @@
 #define FENCE_PROBE_NO_ANSWER "no fence device of the other node answers"
 #define FENCE_PROBE_NO_DEVICE "the other node has no fence device"
 
+/** Ask the devices of cluster.conf, those in the CIB, or both kinds whether a node is off. These tasks
+ * and the tests of the devices end with a FENCE_MSG_RESULT for fence_power_parse(). */
+#define FENCE_TASK_POWER_METHODS   "power-methods"
+#define FENCE_TASK_POWER_PACEMAKER "power-pacemaker"
+#define FENCE_TASK_POWER_BOTH	   "power-both"
+
 /** Probe the rival's fence device for the race of a pair without the disk. */
 #define FENCE_TASK_PROBE_RACE "probe-race"
-
-/** Report how far Pacemaker is in fencing a separated node. The FENCE_MSG_RESULT has three decimal
- * numbers: 1 if no operation is pending or else 0, the time in ms that an operation may take, and
- * the time in ms before which none times out. */
-#define FENCE_TASK_PROBE_HISTORY "probe-history"
 
 /** How a task ended. The values start at 10, so that no exit status of a shell or of a program that
  * crashed is taken for a success. */
@@ -95,14 +109,13 @@ enum fence_outcome {
 };
 
 /**
- * The kinds of messages. BEGIN, STEP, ARGS and END have the wording of CMAN's fenced.
+ * The kinds of messages. STEP, ARGS and END have the wording of CMAN's fenced.
  *
  * An agent can print a password in a form that masking does not recognize. Only FENCE_MSG_OUTPUT
  * therefore quotes an agent, and a receiver may only write it to the log or to its own terminal.
  * qdisk-redact recognizes it by " output: ", and keeps the rest out of the support archive.
  */
 enum fence_msg {
-	FENCE_MSG_BEGIN = 'B',	 /* "fencing node n2" */
 	FENCE_MSG_STEP = 'S',	 /* "fence n2 dev 0.0 agent fence_apc result: success" */
 	FENCE_MSG_ARGS = 'A',	 /* "agent args: ...", with passwords masked */
 	FENCE_MSG_REASON = 'W',	 /* the reason for a failure, or a warning */
@@ -125,14 +138,14 @@ struct fence_task {
 	uint32_t node_id;	   /* the node to fence or test; it need not be in `config` */
 	uint32_t self_id;	   /* this node; 0 if unknown */
 	const char *name;	   /* of node_id, as corosync knows it */
-	bool was_pending;	   /* Pacemaker was last known to be fencing the node */
 	bool leave_off;		   /* turn the node off instead of rebooting it */
 	bool has_quorum;	   /* see qd_fences_with_quorum() */
-	bool dropped_by_quorum;	   /* see struct fence_seen */
-	bool answers_early;	   /* likewise */
+	bool answers_early;	   /* see struct qd_fence_order */
 	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
 	const char *cib_path;	   /* CIB_FILE; another file in tests */
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */
+	const char *proof_dir;	   /* FENCE_PROOF_DIR; the helper program uses no other */
+	const char *proof;	   /* one line for FENCE_TASK_PROOF_SAVE; otherwise NULL */
 };
 
 /** Return a task with the default timeout and paths. `config` and `name` must outlive it. */
@@ -140,7 +153,7 @@ struct fence_task fence_task_of(const struct qd_config *config, uint32_t node_id
 				const char *name);
 
 /**
- * Parse a task description.
+ * Parse a task description. Unknown flags are ignored.
  *
  * @param text             the description. It is modified, and must outlive `ret_task`.
  * @param[out] ret_config  receives the nodes; it must be all zero, and must outlive `ret_task`
@@ -175,8 +188,8 @@ struct fence_helper {
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms);
 
-/** Start qdisk-fencer-listener in the same way. Its reports arrive as FENCE_MSG_RESULT; see
- * io/pacemaker/listener.h. It has no outcome, so its end is always reported as a failure. */
+/** Start the listener in the same way. Its reports arrive as messages; see
+ * io/pacemaker/fencer_client.h. It has no outcome, so its end is always reported as a failure. */
 int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms);
 
 /**
@@ -191,6 +204,15 @@ void fence_helper_cancel(struct fence_helper *helper, struct runner *runner);
 
 /** Convert the outcome of a fencing operation to the result that the protocol uses. */
 enum qd_fence_result fence_result_of(enum fence_outcome outcome);
+
+/** Convert the text that fence_power_send() has sent. Any other gives QD_POWER_UNKNOWN. */
+static inline enum qd_power fence_power_parse(const char *text)
+{
+	const int value = text[0] - '0';
+
+	return value == QD_POWER_ON || value == QD_POWER_OFF ? (enum qd_power)value
+							     : QD_POWER_UNKNOWN;
+}
 
 /** Return the result as CMAN's final message spells it, such as "success". The text is static. */
 const char *fence_outcome_text(enum fence_outcome outcome);

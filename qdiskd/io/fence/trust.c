@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -112,6 +113,16 @@ static bool record_applies(const char *record, const char *present)
 	return true;
 }
 
+/* Return one digest for all devices, whatever their names and their order. It is 0 only for none. */
+static uint32_t devices_digest(const char *lines)
+{
+	uint32_t sum = 0;
+
+	for (const char *line = lines; *line; line = line_next(line))
+		sum += (uint32_t)strtoul(line, NULL, 16);
+	return sum ? sum : lines[0] != '\0';
+}
+
 static void names_list(const char *lines, char *ret_names, size_t size)
 {
 	ret_names[0] = '\0';
@@ -141,7 +152,9 @@ enum fence_outcome fence_trust_review(struct fence_session *s)
 	(void)file_read(record, sizeof(record), "%s", path);
 	applies = access(path, F_OK) == 0 && record_applies(record, present);
 	names_list(applies && record[0] ? record : present, names, sizeof(names));
-	fence_log(s, FENCE_MSG_RESULT, "%d %d %s", pacemaker_powers_off(s), applies, names);
+	fence_log(s, FENCE_MSG_RESULT, "%d %d %x %s",
+		  s->task.node_id != s->task.self_id && pacemaker_powers_off(s), applies,
+		  devices_digest(present), names);
 	return FENCE_SUCCEEDED;
 }
 
@@ -172,5 +185,24 @@ enum fence_outcome fence_trust_restore(struct fence_session *s)
 	if (unlink(path) == 0 || errno == ENOENT)
 		return fence_trust_review(s);
 	fence_log(s, FENCE_MSG_PROBLEM, "%s cannot be removed: %s", path, strerror(errno));
+	return FENCE_FAILED;
+}
+
+/* The digest covers passwords here too. */
+enum fence_outcome fence_trust_save_proof(struct fence_session *s)
+{
+	char path[RECORD_PATH_LEN], line[FENCE_MSG_LEN];
+	int rc;
+
+	(void)snprintf(path, sizeof(path), FENCE_PROOF_FILE, s->task.proof_dir, s->task.node_id);
+	(void)snprintf(line, sizeof(line), "%s\n", s->task.proof ? s->task.proof : "");
+	(void)mkdir(s->task.proof_dir, 0755); /* on failure, the write below fails too */
+	rc = file_replace(path, 0600, FILE_SYNC, line, strlen(line));
+	if (rc == 0)
+		return FENCE_SUCCEEDED;
+	fence_log(s, FENCE_MSG_PROBLEM,
+		  "%s cannot be written (%s), so a restart of qdiskd may forget whether the fence "
+		  "device of %s is proven",
+		  path, strerror(-rc), s->task.name);
 	return FENCE_FAILED;
 }

@@ -16,4 +16,7 @@ enum fence_outcome fence_trust_revoke(struct fence_session *s);
 /** Remove the node's record, if there is one, and report that. */
 enum fence_outcome fence_trust_restore(struct fence_session *s);
 
+/** Write task.proof to the node's file in task.proof_dir. This task sends no result. */
+enum fence_outcome fence_trust_save_proof(struct fence_session *s);
+
 #endif

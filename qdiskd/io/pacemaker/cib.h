@@ -55,7 +55,7 @@ struct cib_device {
 	qd_mask targets;		/* the nodes that it may fence */
 	qd_mask listed_for;		/* the nodes that have it in one of their levels */
 	bool type_is_path; /* `agent` is "?" because the type may lead to a program anywhere */
-	bool isolates; /* it needs unfencing or uses network fencing, so the node keeps running */
+	bool isolates; /* it is storage fencing, whatever its metadata says; see fence_effect.h */
 	bool delayed;  /* pcmk_delay_base, pcmk_delay_max or delay is not zero */
 	bool aptpl;    /* it has the parameter aptpl */
 	bool cycles;   /* with method=cycle, it may report a reboot while the node still runs */
@@ -184,6 +184,11 @@ bool cib_device_is_used(const struct cib *cib, const struct cib_device *device,
 
 /** Return true if any device may fence the node, or if Pacemaker may use a watchdog instead. */
 bool cib_has_fencing(const struct cib *cib, const struct cib_node *node);
+
+/** Return how long an operation against the node may take if it tries every device, and gives each at
+ * least `base_ms`. `cib` and `node` may be NULL if they are unknown. */
+uint64_t cib_operation_limit_ms(const struct cib *cib, const struct cib_node *node,
+				uint32_t base_ms);
 
 /** Return true if the device fences with SCSI reservation keys. */
 bool cib_device_uses_keys(const struct cib_device *device);

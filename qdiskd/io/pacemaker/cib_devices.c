@@ -11,6 +11,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "io/config/fence_effect.h"
 #include "io/config/known_agents.h"
 
 #define HOST_SEPARATORS " \t\n,;:="
@@ -55,7 +56,7 @@ static void parameters_read(const xmlNode *e, struct cib_device *device)
 	if (!device->address[0])
 		cib_name_copy(device->address, cib_value_below(e, "ip ipaddr"), "");
 	device->isolates |= cib_may_be(e, "provides", "unfencing") ||
-			    cib_may_differ(e, "network_fencing network-fencing", CIB_FALSE);
+			    cib_may_differ(e, FENCE_NETWORK_KEYS, CIB_FALSE);
 	device->delayed |= cib_longest_ms(e, CIB_DEVICE_DELAYS) > 0;
 	device->cycles |= cib_may_be(e, "method", "cycle") &&
 			  !agent_has_trait(device->agent, AGENT_CYCLES_BY_DESIGN);
@@ -112,7 +113,8 @@ static void device_read(struct cib *cib, const struct cib_primitive *p, struct c
 	cib_name_copy(device->id, xml_get(p->own, "id"), "?");
 	cib_name_copy(device->agent, type && is_agent(type) ? type : NULL, "?");
 	device->type_is_path = type && strchr(type, '/') && !is_agent(type);
-	device->isolates = agent_has_trait(device->agent, AGENT_CUTS_NETWORK);
+	device->isolates =
+		fence_effect_of(device->agent, /* isolates */ false, NULL) == FENCE_EFFECT_STORAGE;
 	parameters_read(p->own, device);
 	parameters_read(p->template, device);
 	device->digest = parameters_digest(p->own) + parameters_digest(p->template);

@@ -11,8 +11,9 @@
  *	cib_levels.c      the fencing levels
  *	cib.c             the document, its limits and its nodes
  *
- * cib_change.c and cib_edit.c build on them. No code may search the document once for each resource,
- * device or level; it uses an index instead. An element that is passed in may be NULL.
+ * cib_change.c, cib_edit.c and service_disks.c build on them. No code may search the document once
+ * for each resource, device or level; it uses an index instead.
+ * An element that is passed in may be NULL.
  */
 #ifndef QD_PACEMAKER_CIB_INTERNAL_H
 #define QD_PACEMAKER_CIB_INTERNAL_H

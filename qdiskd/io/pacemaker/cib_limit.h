@@ -14,8 +14,7 @@
 enum cib_limit { CIB_LIMIT_NONE, CIB_LIMIT_BYTES, CIB_LIMIT_DEVICES, CIB_LIMIT_LEVELS };
 
 /** What to do about it. */
-#define CIB_LIMIT_REMEDY \
-	"reduce Pacemaker's configuration; see qdisk-safety(7), \"Limits of the tools\""
+#define CIB_LIMIT_REMEDY "reduce Pacemaker's configuration; see qdisk-tool(8), \"LIMITS\""
 
 /** Return a static sentence that names the limit, without a full stop; "" for CIB_LIMIT_NONE. */
 static inline const char *cib_limit_text(enum cib_limit limit)

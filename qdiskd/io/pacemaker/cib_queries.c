@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "io/config/known_agents.h"
 
@@ -93,12 +94,6 @@ bool cib_fencing_needs_quorum(const struct cib *cib, const struct cib_node *node
 	return cib->have_watchdog;
 }
 
-static bool only_isolates(const struct cib_device *device)
-{
-	return device->isolates || cib_device_uses_keys(device) ||
-	       agent_has_trait(device->agent, AGENT_DISABLES_PORT);
-}
-
 /* A level succeeds only if all of its devices do, so one that stops the node is enough. */
 static bool level_only_isolates(const struct cib *cib, const char *list)
 {
@@ -108,7 +103,7 @@ static bool level_only_isolates(const struct cib *cib, const char *list)
 	while (cib_list_next(&list, id)) {
 		const struct cib_device *device = cib_device_find(cib, id);
 
-		if (device && only_isolates(device))
+		if (device && device->isolates)
 			isolates = true;
 		else if (!device || !agent_has_trait(device->agent, AGENT_CONDITION))
 			return false;
@@ -123,7 +118,7 @@ bool cib_fencing_may_only_isolate(const struct cib *cib)
 			return true;
 	}
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (only_isolates(d) && (d->targets & ~cib->nodes_with_levels))
+		if (d->isolates && (d->targets & ~cib->nodes_with_levels))
 			return true;
 	}
 	return false;
@@ -132,8 +127,23 @@ bool cib_fencing_may_only_isolate(const struct cib *cib)
 bool cib_fencing_may_leave_running(const struct cib *cib)
 {
 	for (const struct cib_device *d = cib->device; d < cib->device + cib->device_count; d++) {
-		if (only_isolates(d))
+		if (d->isolates)
 			return true;
 	}
 	return cib_fencing_needs_quorum(cib, NULL);
+}
+
+/* One more timeout covers the devices' delays, the wait for corosync's membership, or a query that
+ * occupies a device. */
+uint64_t cib_operation_limit_ms(const struct cib *cib, const struct cib_node *node,
+				uint32_t base_ms)
+{
+	const uint64_t device_ms = MAX(base_ms, cib ? cib->timeout_ms : 0);
+	uint64_t timeouts = 0, wait_ms = device_ms;
+
+	for (uint32_t i = 0; cib && i < cib->device_count; i++) {
+		timeouts += cib_device_targets(&cib->device[i], node);
+		wait_ms = MAX(wait_ms, cib->device[i].status_timeout_ms);
+	}
+	return wait_ms + timeouts * device_ms;
 }

@@ -11,7 +11,7 @@
 
 /**
  * Read the output of "stonith_admin --output-as=xml --history NODE --verbose". The results in it are
- * ignored, because their age cannot be known; see listener.c.
+ * ignored, because their age cannot be known; see fencer_client.c.
  *
  * @param xml, size  the output, which need not be NUL-terminated
  * @return true if it shows an operation in progress. That may be "on", which also ends a reboot

@@ -5,119 +5,68 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* The message consists of these hexadecimal numbers, separated by spaces. */
-enum field {
-	STATE,
-	ACTION_OFF,
-	MAINTENANCE_MODE,
-	FENCING_DISABLED,
-	ONLINE,
-	STANDBY,
-	STOPPING,
-	UNCLEAN,
-	SERVING,
-	UNMANAGED,
-	NO_DEVICE,
-	DEVICES_DIGEST,
-	USES_KEYS,
-	NEEDS_QUORUM,
-	FREEZES,
-	IGNORES_QUORUM,
-	MAY_LEAVE_RUNNING,
-	WOULD_FENCE,
-	NO_STARTUP_FENCING,
-	DEVICE_DELAYED,
-	GUESTS,
-	PENDING,
-	BUSY,
-	MAY_ONLY_ISOLATE,
-	HAS_DLM,
-	ONLY_FENCE_QDISK,
-	CIB_EXCEEDS,
-	FIELDS
-};
+/* The message consists of these members, as hexadecimal numbers that are each followed by a space. A
+ * running daemon may meet a newer helper, so a new member belongs at the end. */
+/* clang-format off */
+#define MEMBERS(X) \
+	X(state) \
+	X(action_off) \
+	X(cluster.maintenance_mode) \
+	X(cluster.fencing_disabled) \
+	X(cluster.nodes.online) \
+	X(cluster.nodes.standby) \
+	X(cluster.nodes.stopping) \
+	X(cluster.nodes.unclean) \
+	X(cluster.nodes.serving) \
+	X(cluster.unmanaged) \
+	X(cluster.no_device) \
+	X(cluster.devices_digest) \
+	X(uses_keys) \
+	X(needs_quorum) \
+	X(cluster.freezes) \
+	X(cluster.ignores_quorum) \
+	X(may_leave_running) \
+	X(would_fence) \
+	X(no_startup_fencing) \
+	X(device_delayed) \
+	X(guests) \
+	X(cluster.nodes.pending) \
+	X(cluster.busy) \
+	X(may_only_isolate) \
+	X(has_dlm) \
+	X(only_fence_qdisk) \
+	X(delayed_by_priority) \
+	X(cib_exceeds) \
+	X(operation_limit_ms) \
+	X(shortest_timeout_ms)
+/* clang-format on */
 
 void survey_format(const struct survey *survey, char *ret_text, size_t size)
 {
-	const struct pacemaker_cluster *cluster = &survey->cluster;
-	const uint64_t field[FIELDS] = {
-		[STATE] = survey->state,
-		[ACTION_OFF] = survey->action_off,
-		[MAINTENANCE_MODE] = cluster->maintenance_mode,
-		[FENCING_DISABLED] = cluster->fencing_disabled,
-		[ONLINE] = cluster->nodes.online,
-		[STANDBY] = cluster->nodes.standby,
-		[STOPPING] = cluster->nodes.stopping,
-		[UNCLEAN] = cluster->nodes.unclean,
-		[SERVING] = cluster->nodes.serving,
-		[UNMANAGED] = cluster->unmanaged,
-		[NO_DEVICE] = cluster->no_device,
-		[DEVICES_DIGEST] = cluster->devices_digest,
-		[NEEDS_QUORUM] = survey->needs_quorum,
-		[USES_KEYS] = survey->uses_keys,
-		[FREEZES] = cluster->freezes,
-		[IGNORES_QUORUM] = cluster->ignores_quorum,
-		[MAY_LEAVE_RUNNING] = survey->may_leave_running,
-		[MAY_ONLY_ISOLATE] = survey->may_only_isolate,
-		[HAS_DLM] = survey->has_dlm,
-		[ONLY_FENCE_QDISK] = survey->only_fence_qdisk,
-		[WOULD_FENCE] = survey->would_fence,
-		[NO_STARTUP_FENCING] = survey->no_startup_fencing,
-		[DEVICE_DELAYED] = survey->device_delayed,
-		[CIB_EXCEEDS] = survey->cib_exceeds,
-		[GUESTS] = survey->guests,
-		[PENDING] = cluster->nodes.pending,
-		[BUSY] = cluster->busy,
-	};
-
 	ret_text[0] = '\0';
-	for (unsigned i = 0; i < FIELDS; i++)
-		qd_text_add(ret_text, size, "%s%" PRIx64, i ? " " : "", field[i]);
+#define PUT(member) qd_text_add(ret_text, size, "%" PRIx64 " ", (uint64_t)survey->member);
+	MEMBERS(PUT)
+}
+
+/* Return the next number, and advance the text. If there is none, set the text to NULL. */
+static uint64_t number_take(const char **text)
+{
+	char *end = NULL;
+	const uint64_t number = *text ? strtoull(*text, &end, 16) : 0;
+
+	*text = end == *text ? NULL : end;
+	return number;
 }
 
 bool survey_parse(const char *text, struct survey *ret)
 {
-	uint64_t field[FIELDS];
+	struct survey survey = { .state = SURVEY_ABSENT };
 
-	for (unsigned i = 0; i < FIELDS; i++) {
-		char *end;
-
-		field[i] = strtoull(text, &end, 16);
-		if (end == text)
-			return false;
-		text = end;
-	}
-	if (field[STATE] > SURVEY_RUNNING || field[GUESTS] > QD_GUESTS_HA ||
-	    field[CIB_EXCEEDS] > CIB_LIMIT_LEVELS)
+#define TAKE(member) survey.member = (typeof(survey.member))number_take(&text);
+	MEMBERS(TAKE)
+	if (!text || survey.state > SURVEY_RUNNING || survey.guests > QD_GUESTS_HA ||
+	    survey.cib_exceeds > CIB_LIMIT_LEVELS)
 		return false;
-	*ret = (struct survey){
-		.state = (enum survey_state)field[STATE],
-		.action_off = field[ACTION_OFF] != 0,
-		.uses_keys = field[USES_KEYS] != 0,
-		.needs_quorum = field[NEEDS_QUORUM] != 0,
-		.may_leave_running = field[MAY_LEAVE_RUNNING] != 0,
-		.may_only_isolate = field[MAY_ONLY_ISOLATE] != 0,
-		.has_dlm = field[HAS_DLM] != 0,
-		.only_fence_qdisk = field[ONLY_FENCE_QDISK] != 0,
-		.would_fence = field[WOULD_FENCE] != 0,
-		.no_startup_fencing = field[NO_STARTUP_FENCING] != 0,
-		.device_delayed = field[DEVICE_DELAYED] != 0,
-		.cib_exceeds = (enum cib_limit)field[CIB_EXCEEDS],
-		.guests = (enum qd_guests)field[GUESTS],
-		.cluster = { .maintenance_mode = field[MAINTENANCE_MODE] != 0,
-			     .fencing_disabled = field[FENCING_DISABLED] != 0,
-			     .freezes = field[FREEZES] != 0,
-			     .ignores_quorum = field[IGNORES_QUORUM] != 0,
-			     .busy = field[BUSY] != 0,
-			     .nodes = { .online = field[ONLINE],
-					.standby = field[STANDBY],
-					.pending = field[PENDING],
-					.stopping = field[STOPPING],
-					.unclean = field[UNCLEAN],
-					.serving = field[SERVING] },
-			     .unmanaged = field[UNMANAGED],
-			     .no_device = field[NO_DEVICE],
-			     .devices_digest = (uint32_t)field[DEVICES_DIGEST] },
-	};
+	*ret = survey;
 	return true;
 }

@@ -35,8 +35,12 @@ struct survey {
 	bool would_fence;
 	bool no_startup_fencing;    /* the CIB file has startup-fencing=false */
 	bool device_delayed;	    /* a fence device in the CIB file has a delay */
+	bool delayed_by_priority;   /* so has priority-fencing-delay */
 	bool only_fence_qdisk;	    /* that agent is the only means of fencing in the CIB file */
 	enum cib_limit cib_exceeds; /* the CIB file cannot be read because of this limit */
+	/* The longest time that a fencing operation may take, and the time before which none times out.
+	 * Both are 0 if the CIB file cannot be read. */
+	uint32_t operation_limit_ms, shortest_timeout_ms;
 	enum qd_guests guests; /* known only on a node of Proxmox VE, and only with SURVEY_ABSENT */
 
 	/* Valid with SURVEY_RUNNING. With SURVEY_UNCLEAR only its first three flags are, and with any other

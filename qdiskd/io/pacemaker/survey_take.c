@@ -5,10 +5,13 @@
  * its values may depend on rules. It is only the fallback for a Pacemaker that does not answer. */
 #include "survey.h"
 
+#include <sys/param.h>
+
 #include "io/config/known_agents.h"
 #include "tools.h"
 
 #define CRM_MON_TIMEOUT_MS 10000u
+#define DEFAULT_TIMEOUT_MS 60000u /* of stonith-timeout */
 
 static bool uses_keys(const struct cib *cib)
 {
@@ -19,6 +22,19 @@ static bool uses_keys(const struct cib *cib)
 	return false;
 }
 
+/* A device may be left with Pacemaker's default timeout. */
+static void timeouts_take(const struct cib *cib, struct survey *survey)
+{
+	uint64_t limit_ms = 0;
+
+	for (uint32_t i = 0; i < cib->node_count; i++)
+		limit_ms = MAX(limit_ms,
+			       cib_operation_limit_ms(cib, &cib->node[i], DEFAULT_TIMEOUT_MS));
+	survey->operation_limit_ms = (uint32_t)MIN(limit_ms, UINT32_MAX);
+	survey->shortest_timeout_ms =
+		MIN(DEFAULT_TIMEOUT_MS, cib->timeout_ms ? cib->shortest_timeout_ms : UINT32_MAX);
+}
+
 struct survey survey_take(struct runner *r, const struct cib *cib)
 {
 	struct survey survey = { .state = SURVEY_ABSENT };
@@ -26,9 +42,12 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 
 	if (code == PACEMAKER_NOT_INSTALLED)
 		return survey;
+	if (cib)
+		timeouts_take(cib, &survey);
 	survey.action_off = cib && cib->action_off;
 	survey.may_leave_running = cib && cib_fencing_may_leave_running(cib);
 	survey.may_only_isolate = cib && cib_fencing_may_only_isolate(cib);
+	survey.delayed_by_priority = cib && cib->delayed_by_priority;
 	survey.has_dlm = cib && cib->has_dlm;
 	survey.would_fence = !cib || cib->defines_device || cib->watchdog_fences;
 	survey.no_startup_fencing = !cib || cib->no_startup_fencing;

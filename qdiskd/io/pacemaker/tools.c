@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "fencer_client.h"
 #include "io/system/clock.h"
 #include "io/system/libexec.h"
 
@@ -134,11 +135,11 @@ void pacemaker_query_start(struct runner *r, const char *device, const char *nod
 			   uint64_t timeout_ms, struct runner_job *job)
 {
 	char seconds[SECONDS_LEN];
-	const struct runner_command what = { .args = { device, node,
+	const struct runner_command what = { .args = { "query", device, node,
 						       seconds_text("", timeout_ms, seconds) } };
 
 	*job = (struct runner_job){ .output = NULL };
-	helper_start(r, job, "qdisk-query-device", what);
+	helper_start(r, job, FENCER_CLIENT, what);
 }
 
 int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms)
@@ -152,13 +153,31 @@ int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms
 }
 
 /* The fencing history is excluded, so that a fencer that hangs does not hold up the answer. */
-int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
-			    struct pacemaker_cluster *ret)
+static int crm_mon_run(struct runner *r, struct runner_job *job, uint64_t limit_ms)
 {
 	const struct runner_command what = { .args = { "crm_mon", "-1", "--output-as=xml",
 						       "--exclude=fencing" } };
+
+	return run_for_output(r, job, what, limit_ms);
+}
+
+int pacemaker_disks_fetch(struct runner *r, const struct cib *cib, uint32_t node_id,
+			  uint64_t limit_ms, struct data_disks *set)
+{
 	struct runner_job job;
-	int code = run_for_output(r, &job, what, limit_ms);
+	int code = crm_mon_run(r, &job, limit_ms);
+
+	if (code == 0 && service_disks_find(job.output, job.output_size, cib, node_id, set) != 0)
+		code = -1;
+	free(job.output);
+	return code;
+}
+
+int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
+			    struct pacemaker_cluster *ret)
+{
+	struct runner_job job;
+	int code = crm_mon_run(r, &job, limit_ms);
 
 	if (code == 0 && pacemaker_cluster_read(job.output, job.output_size, cib, ret) != 0)
 		code = -1;

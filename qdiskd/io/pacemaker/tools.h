@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Ask the local Pacemaker, through its command-line tools and through qdisk-query-device. The tools
+ * Ask the local Pacemaker, through its command-line tools and through qdisk-fencer-client. The tools
  * are run by qdisk-run-client.
  *
  * The functions block, so the daemon calls them only in its helper program. Each runs its command
@@ -12,12 +12,13 @@
 #define QD_PACEMAKER_TOOLS_H
 
 #include "output.h"
+#include "service_disks.h"
 #include "io/system/runner_job.h"
 
 /** The tool that sends requests to the fencer, for messages. */
 #define PACEMAKER_FENCE_TOOL "stonith_admin"
 
-/** Exit statuses. The first three come only from qdisk-query-device. */
+/** Exit statuses. The first three come only from qdisk-fencer-client. */
 enum {
 	PACEMAKER_AGENT_FAILED = 1, /* a Pacemaker before 2.1.3 also reports "off" this way */
 	PACEMAKER_REPORTED_OFF = 3,
@@ -92,5 +93,10 @@ int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms
 /** Read the cluster's state from crm_mon. `cib` is as for pacemaker_cluster_read(). */
 int pacemaker_cluster_fetch(struct runner *r, const struct cib *cib, uint64_t limit_ms,
 			    struct pacemaker_cluster *ret);
+
+/** Ask crm_mon which resources are active on this node, and add their devices to `set`. The arguments
+ * are as for service_disks_find(). */
+int pacemaker_disks_fetch(struct runner *r, const struct cib *cib, uint32_t node_id,
+			  uint64_t limit_ms, struct data_disks *set);
 
 #endif

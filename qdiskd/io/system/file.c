@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -33,6 +34,27 @@ bool file_read(char *ret_text, size_t size, const char *path, ...)
 	fd_close(&fd);
 	ret_text[n > 0 ? n - (ret_text[n - 1] == '\n') : 0] = '\0';
 	return n >= 0;
+}
+
+static int open_and_sync(const char *path, int flags)
+{
+	int fd = open(path, flags | O_RDONLY | O_CLOEXEC | O_NONBLOCK, 0644);
+	const int rc = fd < 0 || fsync(fd) < 0 ? -errno : 0;
+
+	fd_close(&fd);
+	return rc;
+}
+
+int file_create_durably(const char *path)
+{
+	char copy[PATH_MAX];
+	const int n = snprintf(copy, sizeof(copy), "%s", path);
+	int rc;
+
+	if (n < 0 || (size_t)n >= sizeof(copy))
+		return -ENAMETOOLONG;
+	rc = open_and_sync(path, O_CREAT | O_NOFOLLOW);
+	return rc == 0 ? open_and_sync(dirname(copy), O_DIRECTORY) : rc;
 }
 
 int file_replace(const char *path, mode_t mode, enum file_sync sync, const char *text, size_t size)

@@ -20,6 +20,13 @@ __attribute__((format(printf, 3, 4))) bool file_read(char *ret_text, size_t size
 /** Close *fd unless it is negative, and set it to -1. */
 void fd_close(int *fd);
 
+/**
+ * Create an empty file unless it exists, so that it survives a power failure.
+ *
+ * @return 0, or a negative errno
+ */
+int file_create_durably(const char *path);
+
 /** Whether file_replace() calls fsync() before the rename. */
 enum file_sync { FILE_NO_SYNC, FILE_SYNC };
 

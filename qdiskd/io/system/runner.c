@@ -215,13 +215,19 @@ void runner_cancel(struct runner *r, uint32_t slot)
 		slot_kill(r, &r->slot[slot]);
 }
 
+void runner_signal(const struct runner *r, uint32_t slot, int number)
+{
+	/* The process has not been reaped, so the pid is still its own. */
+	if (slot < RUNNER_SLOTS && r->slot[slot].state == RUNNER_RUNNING && r->slot[slot].pid > 0)
+		(void)kill(r->slot[slot].pid, number);
+}
+
 void runner_terminate(struct runner *r, uint32_t slot)
 {
 	if (slot >= RUNNER_SLOTS || r->slot[slot].state != RUNNER_RUNNING)
 		return;
 	r->slot[slot].terminate = true;
-	if (r->slot[slot].pid > 0) /* it has not been reaped, so the pid is still its own */
-		(void)kill(r->slot[slot].pid, SIGTERM);
+	runner_signal(r, slot, SIGTERM);
 }
 
 void runner_detach(struct runner *r, uint32_t slot)

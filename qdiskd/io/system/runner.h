@@ -161,6 +161,9 @@ void runner_cancel(struct runner *r, uint32_t slot);
  */
 void runner_expire(struct runner *r, uint32_t slot, uint64_t now_ms);
 
+/** Send a signal to the first process of a command. Does nothing unless that has been spawned and runs. */
+void runner_signal(const struct runner *r, uint32_t slot, int number);
+
 /**
  * Ask a command to exit, by sending SIGTERM to its first process. Its deadline and its callbacks
  * stay in effect. Does nothing unless the command is running.

@@ -160,7 +160,7 @@ static void children_kill(void)
 	}
 }
 
-/* End the command. Its descendants would keep the caller's pipes open, or go on with a step that is
+/* End the command. Its descendants would keep the caller's pipes open, or continue a step that is
  * being reverted. This process inherits them as their parents die, and kills them in turn. */
 static void command_end(pid_t pid, const sigset_t *signals, int first_signal)
 {

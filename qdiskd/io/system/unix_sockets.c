@@ -2,11 +2,13 @@
 /* Read the kernel's list of Unix sockets. See unix_sockets.h. */
 #include "unix_sockets.h"
 
+#include <errno.h>
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
 #include <linux/sock_diag.h>
 #include <linux/unix_diag.h>
 #include <netinet/tcp.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -101,4 +103,19 @@ bool unix_sockets_visit(void (*visit)(void *arg, const struct unix_socket *socke
 	}
 	(void)close(fd); /* nothing is waiting to be sent */
 	return l.complete;
+}
+
+bool unix_name_is_taken(const char *name)
+{
+	const int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	struct sockaddr_un address = { .sun_family = AF_UNIX };
+	bool taken;
+
+	if (fd < 0)
+		return false;
+	(void)snprintf(address.sun_path + 1, sizeof(address.sun_path) - 1, "%s", name);
+	taken = connect(fd, (const struct sockaddr *)&address, sizeof(address)) == 0 ||
+		errno == EAGAIN;
+	(void)close(fd); /* nothing was sent */
+	return taken;
 }

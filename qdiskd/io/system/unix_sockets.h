@@ -28,4 +28,11 @@ struct unix_socket {
  */
 bool unix_sockets_visit(void (*visit)(void *arg, const struct unix_socket *socket), void *arg);
 
+/**
+ * Return true if a process of any user listens on the abstract socket of the libqb server `name`.
+ * The function sends nothing, and never blocks. It does not see the socket files that libqb can be told
+ * to use instead.
+ */
+bool unix_name_is_taken(const char *name);
+
 #endif

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # Adds a quorum disk to the running cluster on the hosts of the group "cluster". qdisk-setup(7),
-# "USING ANSIBLE", describes the variables.
+# "Adding the disk with Ansible", describes the variables.
 ---
 - name: Set up the quorum disk
   hosts: cluster

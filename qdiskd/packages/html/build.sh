@@ -19,6 +19,7 @@ for page in *.[1-8]; do
 	mandoc -T html -O style=style.css,toc,man='%N.%S.html;https://manpages.debian.org/%N.%S' "$page" |
 		awk -f "$here/section_links.awk" |
 		sed "s|<html>|<html lang=\"en\">|
+			s|https://manpages.debian.org/ocf_qdisk_health.7|qdisk-heuristics.7.html#THE_HEALTH_AGENT|g
 			s|<title>.*</title>|<title>${page%.*}(${page##*.})</title>|
 			s|^<body>|&<nav><a href=\"index.html\">$title</a></nav>|" > "$to/$page.html"
 done

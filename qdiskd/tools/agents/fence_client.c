@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Sends fencing-related requests to qdiskd. The replies are produced in qdiskd/daemon/control.c.
+ * Sends fencing-related requests to qdiskd. The replies are produced in qdiskd/daemon/request_fence.c.
  */
 #include "fence_client.h"
 
@@ -42,16 +42,14 @@ uint64_t fence_client_incarnation(const char *socket, const char *node)
 	return is_ok(reply) ? strtoull(reply + 3, NULL, 10) : 0;
 }
 
-void fence_client_fenced(const char *socket, const char *node, uint64_t incarnation,
-			 enum fence_outcome outcome)
+bool fence_client_report(const char *socket, const char *node, uint64_t incarnation,
+			 uint64_t began_ms, enum fence_outcome outcome)
 {
-	const enum qd_fence_result result = fence_result_of(outcome);
 	char reply[MESSAGE_LEN];
 
-	if (incarnation == 0 || (result != QD_FENCE_SUCCESS && result != QD_FENCE_FABRIC))
-		return;
-	ask(socket, reply, "%s %s %" PRIu64,
-	    result == QD_FENCE_SUCCESS ? "fence-done" : "fence-done-fabric", node, incarnation);
+	ask(socket, reply, "fence-result %s %" PRIu64 " %" PRIu64 " %d", node, incarnation,
+	    began_ms, (int)fence_result_of(outcome));
+	return strncmp(reply, "runs ", 5) == 0;
 }
 
 bool fence_client_heartbeat(const char *socket, const char *node, uint64_t *ret_incarnation,

@@ -14,16 +14,20 @@
 
 /**
  * Ask which incarnation of a node is to be fenced. Call this before the fencing starts, and name
- * the incarnation in every later request, so that the result cannot be credited to another one.
+ * the incarnation in the report, so that the result cannot be credited to another one.
  *
  * @return the incarnation, or 0 if it is not known
  */
 uint64_t fence_client_incarnation(const char *socket, const char *node);
 
-/** Report a fencing operation, so that the daemon does not repeat it. Does nothing if the outcome
- * is not a success, or if the incarnation is 0. */
-void fence_client_fenced(const char *socket, const char *node, uint64_t incarnation,
-			 enum fence_outcome outcome);
+/**
+ * Report the outcome of the node's fence methods, so that the daemon does not repeat a success.
+ *
+ * @param began_ms  CLOCK_BOOTTIME, from before the incarnation was asked for
+ * @return true if the daemon is checking the success on the quorum disk
+ */
+bool fence_client_report(const char *socket, const char *node, uint64_t incarnation,
+			 uint64_t began_ms, enum fence_outcome outcome);
 
 /** Fetch a node's last heartbeat. Return false unless the daemon sees the node running. */
 bool fence_client_heartbeat(const char *socket, const char *node, uint64_t *ret_incarnation,

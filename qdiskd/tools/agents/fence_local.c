@@ -10,10 +10,12 @@
 #include "qd_params.h"
 #include "io/config/config.h"
 #include "io/corosync/cs.h"
+#include "io/fence/session.h"
 #include "io/system/clock.h"
 #include "tools/client/text.h"
 
 #define COROSYNC_TIMEOUT_MS 3000u
+#define WATCH_PERIOD_MS	    500
 
 struct waiter {
 	fence_msg_fn on_message;
@@ -35,8 +37,31 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	((struct waiter *)arg)->outcome = outcome;
 }
 
+/* Wait for the helper, unless a signal arrives. Return true if the fencing has become needless. An agent
+ * that is running may still reset the node, so the caller must not report a success before it has ended. */
+static bool helper_await(struct fence_helper *helper, struct runner *runner,
+			 fence_needless_fn is_needless, void *arg)
+{
+	bool needless = false;
+
+	while (helper->running && !fence_stop_requested()) {
+		struct pollfd output = { .fd = runner_fd(runner), .events = POLLIN };
+
+		if (poll(&output, 1, WATCH_PERIOD_MS) == 0 && !needless && is_needless &&
+		    is_needless(arg)) {
+			needless = true;
+			fence_helper_stop(helper, runner);
+		}
+		runner_dispatch(runner, clock_now_ms());
+	}
+	if (!helper->running)
+		return needless;
+	runner_detach(runner, helper->slot);
+	return false;
+}
+
 static enum fence_outcome methods_run(const struct fence_task *task, fence_msg_fn on_message,
-				      void *arg)
+				      fence_needless_fn is_needless, void *arg)
 {
 	static struct runner runner; /* large */
 	struct waiter w = { .on_message = on_message, .arg = arg, .outcome = FENCE_FAILED };
@@ -47,10 +72,8 @@ static enum fence_outcome methods_run(const struct fence_task *task, fence_msg_f
 		rc = fence_helper_start(&helper, &runner, FENCE_TASK_METHODS, task, clock_now_ms());
 	if (rc != 0)
 		on_message(arg, FENCE_MSG_REASON, QDISK_FENCE " cannot be started");
-	while (helper.running) {
-		(void)poll(&(struct pollfd){ .fd = runner_fd(&runner), .events = POLLIN }, 1, -1);
-		runner_dispatch(&runner, clock_now_ms());
-	}
+	if (helper_await(&helper, &runner, is_needless, arg))
+		w.outcome = FENCE_PENDING;
 	runner_close(&runner);
 	return w.outcome;
 }
@@ -93,7 +116,8 @@ static struct cluster *cluster_read(char ret_error[CONFIG_ERROR_LEN])
 	return NULL;
 }
 
-enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message, void *arg)
+enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on_message,
+			       fence_needless_fn is_needless, void *arg)
 {
 	char error[CONFIG_ERROR_LEN];
 	struct cluster *c = cluster_read(error);
@@ -108,7 +132,7 @@ enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on
 			fence_task_of(&c->config, victim->node_id, c->corosync.node_id, node);
 
 		task.leave_off = leave_off;
-		outcome = methods_run(&task, on_message, arg);
+		outcome = methods_run(&task, on_message, is_needless, arg);
 	}
 	free(c);
 	return outcome;

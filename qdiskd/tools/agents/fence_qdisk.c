@@ -3,14 +3,14 @@
  * fence_qdisk: the fence agent through which Pacemaker reaches the fence methods in cluster.conf.
  * See fence_qdisk(8).
  *
- * The master of the quorum disk starts to fence a dead node before corosync has noticed the
- * failure. This agent joins that operation and reports its outcome, so that the node is fenced only
- * once. If no operation is in progress, the agent requests one. Every request is independent of the
- * previous ones, so qdiskd may restart while the agent is waiting.
+ * The agent runs the methods itself. It first asks qdiskd, which may have fenced the node already or be
+ * doing so, and then reports the result, so that the node is fenced only once. Every request is
+ * independent of the previous ones, so qdiskd may restart while the agent is waiting.
  */
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
+#include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,6 +22,7 @@
 #include "fence_metadata.h"
 #include "daemon/status/server.h"
 #include "daemon/status/client.h"
+#include "io/fence/session.h"
 #include "io/system/clock.h"
 #include "tools/client/text.h"
 
@@ -38,8 +39,8 @@ enum { DONE = 0, FAILED = 1, OFF = 2 }; /* exit codes of fence agents */
 struct parameters {
 	char action[VALUE_MAX], plug[VALUE_MAX], socket[VALUE_MAX];
 	char timeout[VALUE_MAX], nodename[VALUE_MAX];
-	unsigned timeout_s;   /* 0 if `timeout` was not given */
-	uint64_t incarnation; /* of the node to fence; 0 if it is not known */
+	unsigned timeout_s;    /* 0 if `timeout` was not given */
+	uint64_t requested_ms; /* CLOCK_BOOTTIME; 0 unless the action fences */
 	bool verbose;
 };
 
@@ -77,10 +78,8 @@ static const char *ask(const struct parameters *p, const char *keyword, const ch
 	int r;
 
 	(void)snprintf(request, sizeof(request), "%s %s", keyword, node);
-	if (p->incarnation)
-		qd_text_add(request, sizeof(request), " %" PRIu64, p->incarnation);
-	if (strcmp(keyword, "fence") == 0 && strcmp(p->action, "off") == 0)
-		qd_text_add(request, sizeof(request), " off");
+	if (p->requested_ms)
+		qd_text_add(request, sizeof(request), " %" PRIu64, p->requested_ms);
 	r = tool_ask(p->socket, request, REQUEST_TIMEOUT_MS, reply, sizeof(reply));
 	*ret_reason = tool_ask_error(r);
 	if (r < 0)
@@ -89,7 +88,7 @@ static const char *ask(const struct parameters *p, const char *keyword, const ch
 	if (p->verbose)
 		print_message(request, reply);
 	*ret_reason = strchr(reply, ' ');
-	if (!*ret_reason) {
+	if (!*ret_reason || reply[0] == '{') { /* an unknown request gets an error in JSON */
 		*ret_reason =
 			"the reply on qdiskd's socket is not valid; after an upgrade, restart qdiskd";
 		return "absent";
@@ -109,46 +108,70 @@ static bool is_missing(const char *answer)
 	return is(answer, "absent") || is(answer, "hung");
 }
 
-/*
- * Like ask(), but first find out which incarnation of the node is to be fenced. If that request
- * gets no reply, the second one is not sent, so that a hung daemon delays fencing only once.
- */
-static const char *ask_with_incarnation(struct parameters *p, const char *keyword, const char *node,
-					const char **ret_reason)
+static uint64_t limit_ms(const struct parameters *p)
 {
-	if (!p->incarnation) {
-		const char *answer = ask(p, "fence-incarnation", node, ret_reason);
-
-		if (is_missing(answer))
-			return answer;
-		if (is(answer, "ok"))
-			p->incarnation = strtoull(*ret_reason, NULL, 10);
-	}
-	return ask(p, keyword, node, ret_reason);
+	return 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
 }
 
 static void log_print(void *arg, enum fence_msg kind, const char *text)
 {
+	const struct parameters *p = arg;
+
 	(void)kind;
-	print_message(arg, text);
+	print_message(p->plug, text);
 }
 
-/*
- * Run the node's fence methods without qdiskd. Return DONE, FAILED, or -1 if there are none to run.
- */
-static int fence_here(struct parameters *p)
+/* A further method would reset a node that has rebooted by itself, and is rejoining. */
+static bool has_rebooted(void *arg)
 {
-	const enum fence_outcome outcome =
-		fence_local(p->plug, is(p->action, "off"), log_print, p->plug);
+	const struct parameters *p = arg;
+	const char *reason;
 
+	return is(ask(p, "fence-wait", p->plug, &reason), "rebooted");
+}
+
+/* Wait until the quorum disk has borne out a success. If qdiskd goes away, the methods' word stands. */
+static int verdict_await(const struct parameters *p)
+{
+	const uint64_t end_ms = clock_now_ms() + limit_ms(p);
+	const char *reason, *answer;
+
+	do {
+		clock_pause(PAUSE_MS);
+		answer = ask(p, "fence-wait", p->plug, &reason);
+	} while (is(answer, "runs") && clock_now_ms() < end_ms);
+	if (is(answer, "done") || is(answer, "rebooted") || is_missing(answer))
+		return DONE;
+	return fail(
+		p->plug,
+		"the quorum disk does not show that the node has stopped; see 'qdisk-tool status'");
+}
+
+/* Run the node's fence methods. Return DONE, FAILED, or -1 if there are none to run. `began_ms` must
+ * precede qdiskd's report of the `incarnation`, and is 0 if there was no such report. */
+static int fence_here(struct parameters *p, uint64_t began_ms, uint64_t incarnation)
+{
+	enum fence_outcome outcome;
+	sigset_t mask;
+	bool checked;
+
+	/* qdiskd waits for the report, so a signal ends this program only after that. */
+	(void)sigprocmask(SIG_BLOCK, NULL, &mask);
+	fence_signals_defer();
+	outcome = fence_local(p->plug, is(p->action, "off"), log_print,
+			      began_ms ? has_rebooted : NULL, p);
+	checked =
+		began_ms && fence_client_report(p->socket, p->plug, incarnation, began_ms, outcome);
+	(void)sigprocmask(SIG_SETMASK, &mask, NULL);
 	if (outcome == FENCE_UNDEFINED)
 		return -1;
+	if (outcome == FENCE_PENDING)
+		return DONE;
 	if (fence_result_of(outcome) == QD_FENCE_FAILED)
 		return fail(
 			p->plug,
 			"all fence methods have failed, so the node may still be running; run 'qdisk-tool test-fence'");
-	fence_client_fenced(p->socket, p->plug, p->incarnation, outcome);
-	return DONE;
+	return checked ? verdict_await(p) : DONE;
 }
 
 /* Return true if qdiskd has not answered for longer than it needs for a restart. `*answered_ms` is
@@ -164,45 +187,40 @@ static bool daemon_is_gone(const char *answer, uint64_t *answered_ms)
 }
 
 /*
- * Have qdiskd fence the node. Wait until the node is fenced, or until an attempt that was joined or
- * requested has failed. If this node may not fence yet, repeat the request, because an election may
- * change that. If qdiskd is gone, or leaves the operation to the caller (the reply "yours"), run
- * the fence methods here.
+ * Fence the node. Wait while a daemon is running the methods, and while this node may not fence yet,
+ * because an election may change that. Run the methods if qdiskd allows that, or is gone.
  *
  * Unless a timeout was given, the wait for an operation in progress is unlimited: qdiskd has a
  * timeout for its agents, and Pacemaker has one for this agent.
  */
 static int fence(struct parameters *p)
 {
-	const uint64_t limit_ms = 1000u * (uint64_t)(p->timeout_s ? p->timeout_s : TIMEOUT_S);
-	uint64_t end_ms = clock_now_ms() + limit_ms, answered_ms = clock_now_ms();
-	bool joined = false;
+	uint64_t end_ms = clock_now_ms() + limit_ms(p), answered_ms = clock_now_ms();
 
+	p->requested_ms = clock_now_ms();
 	for (;;) {
-		const char *reason, *answer;
+		const uint64_t asked_ms = clock_now_ms();
+		const char *reason, *answer = ask(p, "fence-begin", p->plug, &reason);
+		int rc;
 
-		answer = joined ? ask(p, "fence-wait", p->plug, &reason)
-				: ask_with_incarnation(p, "fence", p->plug, &reason);
 		if (is(answer, "done"))
 			return DONE;
 		if (is(answer, "refused"))
 			return fail(p->plug, reason);
-		if (joined && is(answer, "may"))
-			return fail(
-				p->plug,
-				"qdiskd failed to fence the node, which may still be running; see 'journalctl -u qdiskd'");
-		if (is(answer, "yours") || daemon_is_gone(answer, &answered_ms)) {
-			int rc = fence_here(p);
-
+		if (is(answer, "yours")) {
+			rc = fence_here(p, asked_ms, strtoull(reason, NULL, 10));
+			return rc >= 0 ? rc
+				       : fail(p->plug,
+					      "cluster.conf has no fence method for the node");
+		}
+		if (daemon_is_gone(answer, &answered_ms)) {
+			rc = fence_here(p, /* began_ms */ 0, /* incarnation */ 0);
 			if (rc >= 0)
 				return rc;
-			if (is(answer, "yours"))
-				return fail(p->plug, reason);
 			answered_ms = clock_now_ms();
 		}
-		joined = is(answer, "runs") || is(answer, "may");
-		if (joined && !p->timeout_s)
-			end_ms = clock_now_ms() + limit_ms;
+		if (is(answer, "runs") && !p->timeout_s)
+			end_ms = clock_now_ms() + limit_ms(p);
 		if (clock_now_ms() >= end_ms)
 			return fail(p->plug, reason);
 		clock_pause(PAUSE_MS);

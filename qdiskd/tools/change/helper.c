@@ -165,6 +165,9 @@ static const struct {
 	{ "edit", helper_edit, 1, INT_MAX },
 	{ "trial", helper_trial, 1, 1 },
 	{ "is-setting", helper_is_setting, 1, 1 },
+	{ "is-timing", helper_is_timing, 1, 1 },
+	{ "fence-delay-max", helper_fence_delay_max, 0, 0 },
+	{ "fence-delay-default", helper_fence_delay_default, 2, 2 },
 	{ "timeouts", helper_timeouts, 1, 1 },
 	{ "hold-time", helper_hold_time, 1, 1 },
 	{ "check", helper_check, 1, 1 },
@@ -185,6 +188,8 @@ static const struct {
 	{ "is-configured", is_configured, 3, 3 },
 	{ "file-check", file_check, 1, 1 },
 	{ "uuid", uuid_print, 1, 1 },
+	{ "drill", helper_drill, 2, 2 },
+	{ "methods-cut-power", helper_methods_cut_power, 1, 1 },
 	{ "lock", helper_lock, 0, 0 },
 };
 

@@ -39,6 +39,15 @@ int helper_trial(char **args);
 /** NAME: succeed if the section quorum.device.qdisk can have this setting. Prints nothing. */
 int helper_is_setting(char **args);
 
+/** NAME: succeed if the timeouts of the quorum device follow from this setting. Prints nothing. */
+int helper_is_timing(char **args);
+
+/** Print the maximum of fence_delay, in seconds. */
+int helper_fence_delay_max(char **args);
+
+/** TOKEN CONSENSUS: print the default of fence_delay without the devices' delays; all in milliseconds. */
+int helper_fence_delay_default(char **args);
+
 /* ---- What qdiskd on this node would make of a corosync.conf (settings.c) ---- */
 
 /**
@@ -122,6 +131,14 @@ int helper_cib_edit(char **args);
 
 /** DURATION: print it in seconds, rounded up. Fails without a message if it is not understood. */
 int helper_seconds(char **args);
+
+/* ---- For the drill (drill_questions.c) ---- */
+
+/** NODE STEP: print qdiskd's reply to this step of a drill, or "absent REASON"; see daemon/drill.h. */
+int helper_drill(char **args);
+
+/** ID: succeed if the node has fence methods in cluster.conf, and each is known to cut the power. */
+int helper_methods_cut_power(char **args);
 
 /* ---- The lock (lock.c) ---- */
 

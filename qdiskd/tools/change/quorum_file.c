@@ -316,7 +316,7 @@ int quorum_file_nodelist(FILE *in, struct qd_cs_config *cs)
 	memset(cs->node, 0, sizeof(cs->node));
 	cs->node_count = 0;
 	while (walk_next_node(&w, &node) && cs->node_count < QD_NODE_MAX) {
-		__typeof__(cs->node[0]) *to = &cs->node[cs->node_count++];
+		typeof(cs->node[0]) *to = &cs->node[cs->node_count++];
 
 		to->node_id = (uint32_t)strtoul(node.id, NULL, 10);
 		to->votes = node.votes;

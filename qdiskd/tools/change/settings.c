@@ -11,6 +11,7 @@
 #include <sys/utsname.h>
 
 #include "command.h"
+#include "core/params/setting_table.h"
 #include "io/config/clusterconf.h"
 #include "io/config/config.h"
 #include "io/corosync/cs.h"
@@ -151,7 +152,30 @@ int helper_edit(char **args)
 
 int helper_is_setting(char **args)
 {
-	return clusterconf_is_disk_setting(args[0]) ? 0 : 1;
+	return setting_is_disk_key(args[0]) ? 0 : 1;
+}
+
+int helper_is_timing(char **args)
+{
+	const struct setting *r = setting_find("quorumd", args[0]);
+
+	return r && r->topic == TOPIC_TIMINGS ? 0 : 1;
+}
+
+int helper_fence_delay_max(char **args)
+{
+	(void)args;
+	printf("%u\n", setting_find("quorumd", "fence_delay")->max / 1000);
+	return 0;
+}
+
+int helper_fence_delay_default(char **args)
+{
+	const struct qd_params params = { .token_ms = (uint32_t)strtoul(args[0], NULL, 10),
+					  .consensus_ms = (uint32_t)strtoul(args[1], NULL, 10) };
+
+	printf("%" PRIu64 "\n", qd_least_default_fence_delay_ms(&params));
+	return 0;
 }
 
 /* ---- The prediction ---- */

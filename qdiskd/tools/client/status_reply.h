@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Access to qdiskd's JSON status reply; see qdisk-tool(8), "JSON". A missing value reads as 0, ""
+ * Access to qdiskd's JSON status reply; see qdisk-status(5), "JSON". A missing value reads as 0, ""
  * or false. All accessors accept a NULL object.
  */
 #ifndef QD_CLIENT_STATUS_REPLY_H

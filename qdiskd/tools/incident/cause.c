@@ -75,8 +75,9 @@ static uint64_t condition_end_ms(const struct timeline *s, const struct timeline
 /* ---- Faults of one node ---- */
 
 /* Return the fault that an event reports. The result has no event if there is none. */
-static struct cause fault_of(const struct timeline *s, const struct timeline_event *e)
+static struct cause fault_of(const struct incident *i, const struct timeline_event *e)
 {
+	const struct timeline *s = i->timeline;
 	struct cause c = { .nodes = qd_bit(e->data.node), .event = e };
 
 	for (size_t n = 0; n < sizeof(faults) / sizeof(faults[0]); n++) {
@@ -91,7 +92,12 @@ static struct cause fault_of(const struct timeline *s, const struct timeline_eve
 	}
 	if (event_is(e, EVENT_DISK_SPLIT))
 		c.kind = CAUSE_DISK_SPLIT;
-	if (event_is(e, EVENT_NODE_DEAD) && e->data.detail.reason == QD_DEAD_PATH_TIMEOUT)
+	if (event_is(e, EVENT_NODE_DEAD) && (e->data.detail.reason == QD_DEAD_PATH_TIMEOUT ||
+					     e->data.detail.reason == QD_DEAD_STORAGE_LOST))
+		c.kind = CAUSE_DISK_ACCESS;
+
+	/* Only a running qdiskd that lacks the disk reports the loss of its storage. */
+	if (event_is(e, SILENCE) && incident_event(i, e->data.node, EVENT_STORAGE_LOST))
 		c.kind = CAUSE_DISK_ACCESS;
 
 	/* A request for a node that has left the membership is a consequence of its leaving. */
@@ -175,7 +181,7 @@ static struct cause first_fault(const struct incident *i, uint32_t id, bool harm
 
 		if (e->data.node != id)
 			continue;
-		c = fault_of(i->timeline, e);
+		c = fault_of(i, e);
 		if (!c.event || (outage && c.kind == CAUSE_DISK_ACCESS))
 			continue;
 		if (verdict && e > verdict && start_ms(&c) >= verdict->at_ms)

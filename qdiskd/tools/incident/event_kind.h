@@ -11,9 +11,10 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/** The names are those of qdiskd(8), "EVENTS", and "last-heartbeat" from timeline_finish(). */
+/** The names are from qdisk-status(5), "EVENTS", and "last-heartbeat" from timeline_finish(). */
 #define EVENT_KINDS(X)                                  \
 	X(EVENT_COROSYNC_BACK, "corosync-back")         \
+	X(EVENT_COROSYNC_DIED, "corosync-died")         \
 	X(EVENT_COROSYNC_KILLED, "corosync-killed")     \
 	X(EVENT_COROSYNC_LOST, "corosync-lost")         \
 	X(EVENT_DISK_ANSWERS, "disk-answers")           \
@@ -40,6 +41,7 @@
 	X(EVENT_NODE_DEAD, "node-dead")                 \
 	X(EVENT_NODE_EVICTED, "node-evicted")           \
 	X(EVENT_NODE_FENCED, "node-fenced")             \
+	X(EVENT_NODE_OFF, "node-off")                   \
 	X(EVENT_NODE_TIMED_OUT, "node-timed-out")       \
 	X(EVENT_OUTAGE_ENDED, "outage-ended")           \
 	X(EVENT_PACEMAKER_FENCED, "pacemaker-fenced")   \
@@ -49,6 +51,7 @@
 	X(EVENT_STALLED, "stalled")                     \
 	X(EVENT_STARTED, "started")                     \
 	X(EVENT_STOPPING, "stopping")                   \
+	X(EVENT_STORAGE_LOST, "storage-lost")           \
 	X(EVENT_VOTE_BACK, "vote-back")                 \
 	X(EVENT_VOTE_LOST, "vote-lost")
 

@@ -331,6 +331,14 @@ static bool lost_network_too(const struct incident *i, qd_mask nodes)
 	return (lost & lost_by) != 0;
 }
 
+/* Mention the storage of the services if one of the nodes has reported its loss. */
+static void explain_lost_storage(const struct incident *i, qd_mask nodes, char *text)
+{
+	for_each_node (id, nodes & incident_nodes(i, EVENT_STORAGE_LOST))
+		ADD(text, " By %s, the services on %s had lost their storage too.",
+		    TIME(i, incident_event(i, id, EVENT_STORAGE_LOST)->at_ms), NAME(i, id));
+}
+
 static void explain_condition(const struct incident *i, const struct cause *c, char *text)
 {
 	ADD(text, " %s %s from %s", kinds[c->kind].title, NAMES(i, c->nodes), START(i, c->event));
@@ -340,6 +348,8 @@ static void explain_condition(const struct incident *i, const struct cause *c, c
 		ADD(text, "; no end is recorded.");
 	if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
 		ADD(text, " Its cluster network failed too.");
+	if (c->kind == CAUSE_DISK_ACCESS)
+		explain_lost_storage(i, c->nodes, text);
 }
 
 static void explain_request(const struct incident *i, const struct cause *c, char *text)
@@ -499,6 +509,18 @@ static void describe_false_success(const struct incident *i, const struct timeli
 	    TIME(i, e->at_ms));
 }
 
+static void describe_proof(const struct incident *i, uint32_t id, char *text)
+{
+	const struct timeline_event *e =
+		incident_event(i, id, EVENT_NODE_OFF | EVENT_COROSYNC_DIED);
+
+	if (e)
+		ADD(text, " %s had a proof of death at %s: %s %s%s.", NAME(i, e->data.writer),
+		    TIME(i, e->at_ms),
+		    event_is(e, EVENT_NODE_OFF) ? "the fence devices reported" : "the corosync of",
+		    NAME(i, id), event_is(e, EVENT_NODE_OFF) ? " as off" : " had died");
+}
+
 /* Describe what the other nodes did to a node. Of repeated attempts, only the first is mentioned. */
 static void describe_removal(const struct incident *i, uint32_t id, char *text)
 {
@@ -553,6 +575,7 @@ static void describe_effects(const struct incident *i, char *text)
 	for_each_node (id, nodes)
 		describe_quorum_loss(i, id, kept, text);
 	for_each_node (id, nodes) {
+		describe_proof(i, id, text);
 		describe_removal(i, id, text);
 		describe_reaction(i, id, text);
 	}

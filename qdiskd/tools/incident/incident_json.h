@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* The output of `qdisk-tool why --json`. See qdisk-tool(8), "EXPLAINING AN INCIDENT". */
+/* The output of `qdisk-tool why --json`. See qdisk-status(5), "JSON". */
 #ifndef QD_INCIDENT_INCIDENT_JSON_H
 #define QD_INCIDENT_INCIDENT_JSON_H
 

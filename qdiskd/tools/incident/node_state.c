@@ -8,7 +8,7 @@
 
 #define DISK_FAULTS (LACKS_DISK | IN_DISK_OUTAGE | HAS_FAILING_IO)
 
-/* The conditions that a node's own events begin and end. See qdiskd(8), "EVENTS". */
+/* The conditions that a node's own events begin and end. See qdisk-status(5), "EVENTS". */
 static const struct {
 	event_mask events;
 	uint32_t begins, ends;

@@ -1,22 +1,18 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * The names whose values may remain in a report; see redact.h.
+ * The names whose values may remain in a report; see redact.h. The table of settings adds those that
+ * it marks as public.
  *
  * A removed value cuts off every message that contains it, so the lists must include the names
  * whose values are common words, such as network="host".
  */
+#include <string.h>
+
+#include "core/params/setting_table.h"
 #include "redact.h"
 
-#define DISK_SETTINGS                                                                     \
-	"label device uuid cman_label interval tko tko_up upgrade_wait master_wait "      \
-	"path_timeout outage_mode fence_delay startup_fence_delay votes min_score "       \
-	"reboot master_wins fence allow_kill watchdog wait_for_last io_timeout paranoid " \
-	"status_file use_uptime scheduler priority max_error_cycles stop_cman "           \
-	"log_(facility|level)"
-
-#define LOG_SETTINGS                                              \
-	"debug subsys timestamp fileline function_name blackbox " \
-	"to_(stderr|syslog|logfile) logfile(_priority)? syslog_(facility|priority)"
+/* The log settings of corosync that the table of settings lacks. */
+#define LOG_SETTINGS "timestamp fileline function_name blackbox to_stderr"
 
 static const char parameters[] =
 	"name agent action ip ipaddr ipport port plug nodename devices? delay lanplus "
@@ -32,11 +28,8 @@ static const char attributes[] =
 	"score score-attribute resource-discovery ticket loss-policy attribute "
 	"operation boolean-op index devices target target-(pattern|attribute|value) "
 	"image replicas replicas-per-host promoted-max (control-|internal-)?port "
-	"network host-interface (source|target)-dir(-root)? object-type alias interface "
-	"protocol config_version nodeid votes expected_votes two_node cluster_id "
-	"transport broadcast addr ttl mcastport ringnumber keyfile secauth rrp_mode "
-	"token consensus join quorum_dev_poll shutdown_timeout post_(fail|join)_delay "
-	"clean_start " DISK_SETTINGS " " LOG_SETTINGS;
+	"network host-interface (source|target)-dir(-root)? object-type interface protocol "
+	"addr " LOG_SETTINGS;
 
 static const char options[] =
 	"cluster-(name|infrastructure|recheck-interval|delay) dc-(version|deadtime) "
@@ -65,13 +58,45 @@ static const char keys[] =
 	"quorum[.](provider|expected_votes|two_node|wait_for_all|allow_downscale) "
 	"quorum[.](last_man_standing(_window)?|auto_tie_breaker(_node)?) "
 	"quorum[.]device[.](model|votes|(sync_)?timeout) "
-	"quorum[.]device[.]heuristics[.](mode|(sync_)?timeout|interval|"
-	"(score|tko|interval|timeout)_[^.]+) "
-	"quorum[.]device[.]qdisk[.](" DISK_SETTINGS ") logging[.](.*[.])?(" LOG_SETTINGS ") "
+	"quorum[.]device[.]heuristics[.](mode|(sync_)?timeout|interval) "
+	"logging[.](.*[.])?(subsys " LOG_SETTINGS ") "
 	"system[.](sched_rr|priority|move_to_root_cgroup|qb_ipc_type|state_dir|"
 	"allow_knet_handle_fallback)";
 
+/* Return true if a public setting of the element, or of any if that is NULL, has this name. */
+static bool is_public(const char *element, const char *name, size_t size)
+{
+	for_each_setting (r, element) {
+		if (r->is_public && strlen(r->name) == size && memcmp(r->name, name, size) == 0)
+			return true;
+	}
+	return false;
+}
+
+static bool attribute_is_public(const char *name)
+{
+	return is_public(NULL, name, strlen(name));
+}
+
+static bool key_is_public(const char *key)
+{
+	static struct pattern disk = { .source = "^quorum[.]device[.]qdisk[.][^.]+$" };
+	static struct pattern heuristic = {
+		.source = "^quorum[.]device[.]heuristics[.][a-z]+_[^.]+$"
+	};
+	static struct pattern logging = { .source = "^logging[.]" };
+	const char *dot = strrchr(key, '.'), *name = dot ? dot + 1 : key;
+
+	if (pattern_matches(&disk, key))
+		return is_public("quorumd", name, strlen(name));
+	if (pattern_matches(&heuristic, key))
+		return is_public("heuristic", name, strcspn(name, "_"));
+	return pattern_matches(&logging, key) && is_public("logging", name, strlen(name));
+}
+
 struct pattern allowed_parameters = { .is_list = true, .source = parameters };
-struct pattern allowed_attributes = { .is_list = true, .source = attributes };
+struct pattern allowed_attributes = { .is_list = true,
+				      .source = attributes,
+				      .also = attribute_is_public };
 struct pattern allowed_options = { .is_list = true, .source = options };
-struct pattern allowed_keys = { .is_list = true, .source = keys };
+struct pattern allowed_keys = { .is_list = true, .source = keys, .also = key_is_public };

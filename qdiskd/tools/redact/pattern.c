@@ -35,5 +35,5 @@ bool pattern_find(struct pattern *p, const char *text, regmatch_t *ret_match)
 
 bool pattern_matches(struct pattern *p, const char *text)
 {
-	return pattern_find(p, text, NULL);
+	return pattern_find(p, text, NULL) || (p->also && p->also(text));
 }

@@ -39,6 +39,7 @@ struct pattern {
 	const char *source;
 	bool is_list; /* spaces separate expressions, of which one must match all the text */
 	bool ignores_case;
+	bool (*also)(const char *text); /* if not NULL, pattern_matches() also accepts these */
 	bool is_compiled;
 	regex_t compiled;
 };

@@ -72,6 +72,14 @@ void tool_check_paths(struct check_disk_info *disk, struct check_report *report)
  */
 const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report);
 
+/** Return true if Pacemaker's fencing always turns these nodes off, as "add-disk" judges it. */
+bool tool_check_powers_off(const struct cib *cib, qd_mask nodes);
+
+/** Report each node without a power device, which outage mode needs and a node that was added later
+ * may lack. */
+void tool_check_power_devices(const struct cib *cib, const struct check_inputs *inputs,
+			      struct check_report *report);
+
 /**
  * Find the nodes after whose fencing outage mode would give no vote, and warn of those that have
  * methods in cluster.conf. This asks the agents for their metadata.
@@ -84,7 +92,7 @@ qd_mask tool_check_outage_fencing(const struct check_inputs *inputs, const struc
 
 /**
  * Return true if the cluster is a pair whose nodes race to fence each other in a partition without
- * the disk, so that it relies on fence_delay. See qdisk-protocol(7), "Outage mode".
+ * the disk, so that it relies on fence_delay. See doc/protocol.txt, "Outage mode".
  *
  * @param cib  the result of tool_check_pacemaker(); may be NULL
  */
@@ -140,7 +148,7 @@ void tool_check_show(const struct check_inputs *inputs, const struct check_repor
 /** Append the member "findings" to the JSON object that is open in `o`. */
 void tool_findings_json(struct out *o, const struct check_report *report);
 
-/** Print the result of a check as one JSON object. See qdisk-tool(8), "JSON". */
+/** Print the result of a check as one JSON object. See qdisk-status(5), "JSON". */
 void tool_check_json(const struct check_inputs *inputs, const struct check_report *report,
 		     FILE *out);
 

@@ -11,7 +11,7 @@
 
 /**
  * Print the metrics for a status reply. Label values do not change between scrapes unless the state
- * of the cluster changes. See qdisk-tool(8), "METRICS".
+ * of the cluster changes. See qdisk-status(5), "METRICS".
  *
  * @param reply  the JSON text. If it is NULL or not a reply from qdiskd, only the metric "up" is
  *               printed, with the value 0.

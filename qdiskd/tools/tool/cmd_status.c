@@ -244,37 +244,104 @@ static void show_nodes(const struct screen *s, json_object *r)
 	}
 }
 
+/* Name the peers whose fence devices can, or cannot, prove that they are off. */
+static void show_power_proofs(const struct screen *s, json_object *r, bool can)
+{
+	json_object *nodes = reply_get(r, "nodes"), *proving = reply_get(r, "proves_off");
+	char names[256] = "", text[384];
+
+	for (size_t i = 0; proving && i < reply_count(nodes); i++) {
+		json_object *node = json_object_array_get_idx(nodes, i);
+		const int64_t id = reply_number(node, "id");
+
+		if (id != reply_number(r, "node_id") && reply_has(proving, id) == can)
+			qd_text_add(names, sizeof(names), "%s%s", names[0] ? ", " : "",
+				    reply_string(node, "name"));
+	}
+	if (!names[0])
+		return;
+	(void)snprintf(text, sizeof(text), "The fence devices %s prove a loss of power: %s",
+		       can ? "can" : "cannot", names);
+	screen_wrap(s, 0, 0, text);
+}
+
 /* ---- Effect of each possible failure ---- */
+
+static void show_title(const struct screen *s, const char *title)
+{
+	(void)fputc('\n', s->out);
+	screen_color(s, SCREEN_DIM);
+	screen_wrap(s, 0, 0, title);
+	screen_color(s, SCREEN_PLAIN);
+}
+
+/* Print a name and its text in two columns. A name that does not fit gets a line of its own. */
+static void show_entry(const struct screen *s, const char *name, enum screen_color color,
+		       const char *text)
+{
+	const unsigned column = s->width < 2 * SCREEN_WIDTH_MIN ? 2 : 18;
+
+	if (screen_columns(name) < column) {
+		(void)fprintf(s->out, "%*s", (int)screen_cell(s, name, column), "");
+	} else {
+		screen_wrap(s, 0, 0, name);
+		(void)fprintf(s->out, "%*s", (int)column, "");
+	}
+	screen_color(s, color);
+	screen_wrap(s, column, column, text);
+	screen_color(s, SCREEN_PLAIN);
+}
 
 static void show_losses(const struct screen *s, json_object *all)
 {
-	unsigned column = s->width < 2 * SCREEN_WIDTH_MIN ? 2 : 18;
 	bool any = false;
 
 	for (size_t i = 0; i < reply_count(all); i++) {
 		json_object *loss = json_object_array_get_idx(all, i);
-		const char *what = reply_string(loss, "what");
 
 		if (!reply_get(loss, "then"))
 			continue;
-		if (!any) {
-			(void)fputc('\n', s->out);
-			screen_color(s, SCREEN_DIM);
-			screen_wrap(s, 0, 0, "IF THIS FAILS NOW");
-			screen_color(s, SCREEN_PLAIN);
-		}
+		if (!any)
+			show_title(s, "IF THIS FAILS NOW");
 		any = true;
+		show_entry(s, reply_string(loss, "what"),
+			   reply_bool(loss, "survives") ? SCREEN_PLAIN : SCREEN_BAD,
+			   reply_string(loss, "then"));
+	}
+}
 
-		/* A name that does not fit into its column gets a line of its own. */
-		if (screen_columns(what) < column) {
-			(void)fprintf(s->out, "%*s", (int)screen_cell(s, what, column), "");
-		} else {
-			screen_wrap(s, 0, 0, what);
-			(void)fprintf(s->out, "%*s", (int)column, "");
-		}
-		screen_color(s, reply_bool(loss, "survives") ? SCREEN_PLAIN : SCREEN_BAD);
-		screen_wrap(s, column, column, reply_string(loss, "then"));
-		screen_color(s, SCREEN_PLAIN);
+/* ---- When the fence devices were last proven ---- */
+
+static const char *node_name_of(json_object *r, int64_t id)
+{
+	json_object *nodes = reply_get(r, "nodes");
+
+	for (size_t i = 0; i < reply_count(nodes); i++) {
+		if (reply_number(json_object_array_get_idx(nodes, i), "id") == id)
+			return reply_string(json_object_array_get_idx(nodes, i), "name");
+	}
+	return "?";
+}
+
+static void show_proofs(const struct screen *s, json_object *r)
+{
+	json_object *all = reply_get(r, "fence_proofs");
+
+	if (!reply_count(all))
+		return;
+	show_title(s, "FENCE DEVICES LAST PROVEN");
+	for (size_t i = 0; i < reply_count(all); i++) {
+		json_object *proof = json_object_array_get_idx(all, i);
+		const int64_t time_s = reply_number(proof, "time_s");
+		char text[128] = "not proven; see 'qdisk-tool drill --help'", at[TOOL_TIME_LEN];
+
+		if (time_s > 0)
+			(void)snprintf(text, sizeof(text), "%s, by a %s",
+				       tool_time("%Y-%m-%d %H:%M", 1000 * (uint64_t)time_s, at),
+				       strcmp(reply_string(proof, "by"), "drill") == 0
+					       ? "drill"
+					       : "real fencing");
+		show_entry(s, node_name_of(r, reply_number(proof, "node")), SCREEN_PLAIN, text);
 	}
 }
 
@@ -283,8 +350,9 @@ static void show_losses(const struct screen *s, json_object *all)
 /* Return true for members that have already been displayed, or that are useful only to programs. */
 static bool is_left_out(const char *name)
 {
-	return qd_text_is_one_of(name, strlen(name),
-				 "version if_lost safe verdict problems powers sum_us reason");
+	return qd_text_is_one_of(
+		name, strlen(name),
+		"version if_lost safe verdict problems powers sum_us reason fence_proofs");
 }
 
 /* Return the length of a member name without a unit suffix such as "_ms" or "_us". */
@@ -448,7 +516,10 @@ int tool_status_show(const char *reply, const struct screen *screen, bool detail
 		show_verdict(screen, r);
 		show_problems(screen, reply_get(r, "problems"));
 		show_nodes(screen, r);
+		show_power_proofs(screen, r, /* can */ true);
+		show_power_proofs(screen, r, /* can */ false);
 		show_losses(screen, reply_get(r, "if_lost"));
+		show_proofs(screen, r);
 	}
 	if (screen && detail) {
 		(void)fputc('\n', screen->out);

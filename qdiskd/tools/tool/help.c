@@ -30,6 +30,7 @@ static const char overview_help[] =
 	"  replace-disk  move the cluster to another quorum disk\n"
 	"  remove-disk   remove the quorum disk from the cluster\n"
 	"  remove-node   remove a node from the cluster\n"
+	"  drill         prove a fence device by really fencing its node\n"
 	"  reload        make qdiskd reload its configuration\n"
 	"  maintenance   suspend evictions during planned work\n"
 	"  fence-ack     confirm that a node is off or stopped (manual fencing)\n"
@@ -101,6 +102,7 @@ static const char test_fence_help[] =
 	"Ask the fence devices for the status of NODE, or of all other nodes. No node is\n"
 	"fenced. The command tests Pacemaker's devices and those in cluster.conf. Run it\n"
 	"on every node, because any node may have to fence another one.\n"
+	"Only 'qdisk-tool drill' shows whether a device switches the right machine.\n"
 	"\n"
 	"  -c FILE              test only the devices in this cluster.conf\n";
 

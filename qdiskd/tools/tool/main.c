@@ -120,6 +120,7 @@ const struct command commands[] = {
 	{ "replace-disk", .script = "qdisk-change" },
 	{ "set", .script = "qdisk-change" },
 	{ "remove-node", .script = "qdisk-change" },
+	{ "drill", .script = "qdisk-change" },
 	{ "report", .script = "qdisk-report" },
 	{ "status", "gjwv", 0, 0, status, NULL, NULL },
 	{ "why", "cSHvj", 0, 1, tool_why, NULL, NULL },

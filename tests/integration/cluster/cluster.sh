@@ -22,8 +22,11 @@ cluster_enter() {
 # started.
 cluster_start() {
 	rig_start "$@" || { echo "Bail out! the rig does not start"; exit 99; }
-	mkqdisk_in 1 -y -c /dev/qlun -l "$CONF_label" > "$RIG_ST/mkqdisk.out" 2>&1 ||
-		{ sed 's/^/# /' "$RIG_ST/mkqdisk.out"; echo "Bail out! the LUN cannot be labelled"; exit 99; }
+	mkqdisk_in 1 -y -c /dev/qlun -l "$CONF_label" > "$RIG_ST/mkqdisk.out" 2>&1 && return
+	sed 's/^/# /' "$RIG_ST/mkqdisk.out"
+	! grep -q 'did not respond within' "$RIG_ST/mkqdisk.out" || retry_alone "the new LUN has stalled"
+	echo "Bail out! the LUN cannot be labelled"
+	exit 99
 }
 
 # With three nodes, all_nodes prints "1 2 3", all_members prints "1,2,3" and "others 1" prints "2

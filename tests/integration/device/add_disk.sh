@@ -200,7 +200,7 @@ tmpdir_is_full() {
 # in_procedure SCRIPT: run these commands with the functions of qdisk-procedure, for the nodes 1 and 2.
 in_procedure() {
 	# shellcheck disable=SC2016	# expanded inside
-	node 1 bash -o pipefail -c '. qdisk-setup-common; . qdisk-cib; . qdisk-procedure; nodes_read; local_id=1; eval "$0"' "$1"
+	node 1 bash -o pipefail -c '. qdisk-setup-common; . qdisk-cib; . qdisk-procedure; nodes_read; LOCAL_ID=1; eval "$0"' "$1"
 }
 leaving_node_is_a_known_one() {
 	cluster_runs pcs

@@ -24,6 +24,7 @@ check completes_after_a_path offers status "$build/qdisk-tool" stat
 check completes_global_options offers "--help --version" qdisk-tool --
 check completes_options_of_a_command offers --watch qdisk-tool status -v --wa
 check completes_options_of_a_script offers --yes qdisk-tool add-disk --y
+check completes_options_of_the_drill offers "--help --show --timeout --yes" qdisk-tool drill --
 check omits_options_of_other_commands offers "" qdisk-tool reload --wa
 check offers_nothing_for_an_unknown_command offers "" qdisk-tool nonsense -
 check leaves_file_names_to_bash offers "" qdisk-tool test-disk ""

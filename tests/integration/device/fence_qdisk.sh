@@ -16,12 +16,11 @@ export COROSYNC_CLUSTER_CONFIG_FILE=$tmp/none	# never use the fence devices of t
 
 # The fake daemon records one request per connection. It replies with the first line of
 # $tmp/answers, and removes that line unless it is the last one. In a reply, "|" stands for a newline,
-# and "-" makes it close the connection instead. The incarnation of n2 is always 5.
+# and "-" makes it close the connection instead. The time in a request is left out.
 cat > "$tmp/daemon" << 'DAEMON'
 #!/bin/sh
 request=$(dd bs=512 count=1 2> /dev/null)
-case $request in "fence-incarnation n2") exec echo ok 5 ;; esac
-echo "$request" >> requests
+echo "$request" | sed -E 's/^(fence-begin n2) [0-9]+$/\1/' >> requests
 answer=$(head -n 1 answers)
 [ "$(wc -l < answers)" = 1 ] || sed -i 1d answers
 [ "$answer" = - ] || echo "$answer" | tr '|' '\n'
@@ -48,15 +47,13 @@ agent() {
 plan 39
 metadata_is_xml() { "$AGENT" -o metadata > "$tmp/xml" && { ! command -v xmllint > /dev/null || xmllint --noout "$tmp/xml"; } && grep -q '<action name="validate-all"' "$tmp/xml"; }
 check metadata_is_xml metadata_is_xml
-joins() { printf 'runs x\ndone x\n' | agent 0 "fence n2 5,fence-wait n2 5" "" action=reboot plug=n2; }
+joins() { printf 'runs x\ndone x\n' | agent 0 "fence-begin n2,fence-begin n2" "" action=reboot plug=n2; }
 check fencing_that_runs_is_joined joins
-over() { echo 'done x' | agent 0 "fence n2 5" "" nodename=n2; }
+over() { echo 'done x' | agent 0 "fence-begin n2" "" nodename=n2; }
 check fence_qdisk_succeeds_immediately_if_node_is_already_fenced over
-failed() { printf 'runs x\nmay x\n' | agent 1 "fence n2 5 off,fence-wait n2 5" "qdiskd failed to fence the node" action=off port=n2; }
-check fence_qdisk_reports_failed_fencing failed
-refused() { echo 'refused the master is n1' | agent 1 "fence n2 5" "n2: the master is n1" plug=n2; }
+refused() { echo 'refused the master is n1' | agent 1 "fence-begin n2" "n2: the master is n1" plug=n2; }
 check fence_qdisk_reports_rejection_immediately refused
-later() { printf 'later no master\nruns x\ndone x\n' | agent 0 "fence n2 5,fence n2 5,fence-wait n2 5" "" plug=n2; }
+later() { printf 'later no master\nruns x\ndone x\n' | agent 0 "fence-begin n2,fence-begin n2,fence-begin n2" "" plug=n2; }
 check fence_qdisk_retries_during_election later
 timed_out() { echo 'runs it is being fenced' | agent 1 any "fence_qdisk: n2: it is being fenced" plug=n2 timeout=1; }
 check fence_qdisk_fails_on_timeout timed_out
@@ -71,24 +68,27 @@ check error_with_a_comma_is_not_taken_for_a_node_list list_error
 bad() { echo x | agent 1 "" "no node was specified" action=off &&
 	echo x | agent 1 "" "timeout must be given in whole seconds" timeout=soon plug=n2 &&
 	echo x | agent 1 "" "unknown action" action=dance &&
-	echo 'done x' | agent 0 "fence n2 5" "colour: unknown parameter, ignored" colour=red plug=n2; }
+	echo 'done x' | agent 0 "fence-begin n2" "colour: unknown parameter, ignored" colour=red plug=n2; }
 check fence_qdisk_rejects_invalid_parameters_with_message bad
 absent() { ! "$AGENT" -o monitor -S "$tmp/nobody" 2> "$tmp/why" && grep -q "qdiskd is not running on this node" "$tmp/why"; }
 check fence_qdisk_reports_missing_daemon absent
 power_on() { echo 'on x' | agent 0 "fence-power n2" "Status: ON" action=on plug=n2 &&
 	echo 'off x' | agent 1 "fence-power n2" "cannot power it on" action=on plug=n2; }
 check fence_qdisk_action_on_succeeds_only_for_a_running_node power_on
-yours() { echo 'yours run the methods' | agent 1 "fence n2 5" "n2: run the methods" plug=n2; }
+yours() { echo 'yours 5' | agent 1 any "n2: cluster.conf has no fence method" action=off port=n2 &&
+	grep -qx 'fence-result n2 5 [0-9]* 3' "$tmp/requests"; }
 check fence_qdisk_fails_if_it_is_to_run_methods_but_has_none yours
 invalid() { echo 'on' | agent 1 "fence-power n2" "is not valid" action=status plug=n2 &&
 	echo - | agent 1 "fence-power n2" "no valid reply" action=status plug=n2 &&
-	printf 'done\nrefused no\n' | agent 1 "fence n2 5,fence n2 5" "n2: no" plug=n2; }
+	printf 'done\nrefused no\n' | agent 1 "fence-begin n2,fence-begin n2" "n2: no" plug=n2; }
 check fence_qdisk_does_not_believe_an_invalid_reply invalid
+too_old() { echo '{"error": "unknown request"}' | agent 1 any "after an upgrade, restart qdiskd" plug=n2 timeout=1; }
+check daemon_that_does_not_know_the_request_counts_as_absent too_old
 validates() { echo x | agent 0 "" "" action=validate-all && echo x | agent 1 "" "timeout must be" action=validate-all timeout=x &&
 	{ head -c 70000 /dev/zero | "$AGENT" 2> "$tmp/output"; [ $? = 1 ]; } && grep -q "too many parameters" "$tmp/output"; }
 check fence_qdisk_validates_without_asking_the_daemon validates
-verbose() { echo 'done x' | agent 0 "fence n2 5" "fence_qdisk: fence n2 5: done x" plug=n2 verbose=1 '#plug=n3' &&
-	echo 'done x' | agent 0 "fence n2 5" "" plug=n2 nodename=n3 && [ ! -s "$tmp/output" ]; }
+verbose() { echo 'done x' | agent 0 "fence-begin n2" ": done x" plug=n2 verbose=1 '#plug=n3' &&
+	echo 'done x' | agent 0 "fence-begin n2" "" plug=n2 nodename=n3 && [ ! -s "$tmp/output" ]; }
 check fence_qdisk_prints_requests_only_if_verbose verbose
 several() { echo 'n1,1|n2,2' | agent 0 fence-list "" action=list && [ "$(cat "$tmp/output")" = $'n1,1\nn2,2' ] &&
 	echo 'n1,1' | agent 0 fence-list "" action=monitor && [ ! -s "$tmp/output" ] &&

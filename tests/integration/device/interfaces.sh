@@ -5,8 +5,10 @@
 #
 #	interfaces.sh [--record]	--record adds the new facts to interfaces.txt, and removes none
 #
+# To change a default, edit its line, and give the change and its upgrade step in qdiskd/NEWS.
+#
 # Other tests cover the rest:
-#   disk format        the *_documented_layout* tests in tests/unit/format
+#   disk format        test_released.c and the *_documented_layout* tests in tests/unit/format
 #   check --json       tests/unit/check/test_check_output.c
 #   test-disk --json   qdisk_test.sh (selected members)
 #   why --json         ../cluster/diagnosis/why.sh (selected members)
@@ -73,8 +75,105 @@ facts_setting() {
 		awk -F '[">]' '/^<element/ { element = $2; next } { print element, $2 }'
 }
 
+# defaults_in NAME: print the settings that the output of "qdiskd -t" on standard input shows.
+# Times are in ms.
+defaults_in() {
+	local names
+	names=$(facts_setting | cut -d ' ' -f 2 | grep -vx 'config_version\|nodeid\|name' | paste -sd '|')
+	sed -E '/^# heuristic 1:/ s/( 1:|,) /, heuristic /g; s/^# //; s/^\s*([a-z_]+):/\1/; s/, /\n/g' |
+		grep -oE "^(heuristic )?($names|sync_timeout) [^ ]+" | sed "s/^/$1: /"
+}
+
+# defaults_with NAME SED: the defaults of minimal.xml after this edit.
+defaults_with() {
+	sed "$2" minimal.xml > edited.xml
+	qdiskd -t -c edited.xml 2> /dev/null | defaults_in "$1"
+}
+
+# Each cluster.conf stands for a condition on which defaults depend; see qdisk(5).
 facts_default() {
-	qdiskd -t -c minimal.xml 2> /dev/null | grep -E '^# (interval|votes) ' | grep -oE '[a-z_]+ [0-9]+( ms)?'
+	local fence='<fence><method name="m"><device name="d"/></method></fence></clusternode>'
+	local device='<fencedevices><fencedevice name="d" agent="fence_ipmilan"/></fencedevices>'
+	local heuristic='s|<quorumd label="q"/>|<quorumd label="q"><heuristic program="true"/></quorumd>|'
+	defaults_with pair ''
+	defaults_with fenced-pair "s|\(nodeid=\"[12]\"\)/>|\1>$fence|g; s|</cluster>|$device&|"
+	defaults_with three 's|</clusternodes>|<clusternode name="n3" nodeid="3"/>&|'
+	defaults_with interval 's|<quorumd |&interval="1" |'
+	defaults_with heuristic "$heuristic"
+	defaults_with interval-heuristic "$heuristic; s|<quorumd |&interval=\"1\" |" | grep ': heuristic'
+}
+
+# Without a cluster.conf, qdiskd asks a running corosync. That gets namespaces of its own.
+facts_corosync_default() {
+	is_privileged && command -v corosync > /dev/null || return 0
+	cat > corosync.conf <<-'END'
+		totem {
+		version: 2
+		cluster_name: c
+		transport: udpu
+		}
+		system {
+		sched_rr: no
+		}
+		logging {
+		to_syslog: no
+		}
+		nodelist {
+		node {
+		nodeid: 1
+		ring0_addr: 127.0.0.1
+		}
+		node {
+		nodeid: 2
+		ring0_addr: 127.0.0.2
+		}
+		}
+		quorum {
+		provider: corosync_votequorum
+		expected_votes: 3
+		device {
+		model: qdisk
+		votes: 1
+		timeout: 6200
+		sync_timeout: 3000
+		qdisk {
+		label: q
+		}
+		heuristics {
+		exec_true: /bin/true
+		}
+		}
+		}
+	END
+	# shellcheck disable=SC2016	# expanded inside
+	timeout 120 unshare --net --mount --ipc --pid --fork --kill-child --mount-proc \
+		"$top/tests/lib/rig/no-sysrq.sh" bash -ec '
+		for d in /run /dev/shm /etc/{corosync,cluster} /var/lib/corosync; do [ ! -d $d ] || mount -t tmpfs none $d; done
+		ip link set lo up
+		cp corosync.conf /etc/corosync
+		corosync -f &
+		until corosync-cmapctl -g runtime.votequorum.this_node_id; do sleep 0.1; done >&2
+		qdiskd -t' 2> /dev/null | defaults_in pair
+}
+
+# agent_facts NAME COMMAND...: the parameters and actions in the metadata that the command prints. The
+# required parameters form one fact, because one more would break a configuration.
+agent_facts() {
+	local name field
+	"${@:2}" > metadata.xml
+	values() { qdisk-setup-helper xpath metadata.xml "$1"; }
+	for name in $(values //parameter/@name); do
+		for field in @obsoletes getopt/@mixed content/@type content/@default; do
+			values "//parameter[@name='$name']/$field" | sed "s|^|$1 $name ${field#*@} |"
+		done
+	done
+	values //action/@name | sed "s/^/$1 performs /"
+	echo "$1 requires [$(values '//parameter[@required="1"]/@name' | sort | xargs)]"
+}
+
+facts_agent() {
+	agent_facts fence_qdisk fence_qdisk -o metadata
+	agent_facts health "$top/heuristics/ocf-health" meta-data
 }
 
 # The path and type of each member of the status, and the values on which scripts depend most.
@@ -105,7 +204,8 @@ facts_problem() {
 facts_event() {
 	local name
 	strings "$build/qdiskd" > qdiskd.strings
-	sed -nE '/^.Sh EVENTS/,/^.Sh /s/^.It (Li|Ev) //p' "$top/man/qdiskd.8" | tr -s ', ' '\n' |
+	sed -nE '/^.Sh (EVENTS|HOOKS)/,/^.Sh /s/^.It (Li|Ev) //p' "$top"/man/{qdisk-status.5,qdiskd.8} |
+		tr -s ', ' '\n' |
 		while read -r name; do
 			! grep -qE -- "$name(\$|=%)" qdiskd.strings || echo "$name"
 		done
@@ -121,12 +221,16 @@ still_true() {
 	[ ! -s lost ] && grep -q "^$1 " "$baseline"
 }
 
-kinds=(command exit setting default json metric problem event libcman)
+kinds=(command exit setting default corosync_default agent json metric problem event libcman)
 for kind in "${kinds[@]}"; do "facts_$kind" | sed "s/^/$kind /"; done | sort -u > observed
 [ "${1-}" != --record ] || sort -u -o "$baseline" "$baseline" observed || exit 99
 for kind in "${kinds[@]}"; do
 	if [[ $EUID != 0 && $kind =~ exit|default ]]; then # only root can run "qdiskd -t"
 		skip "${kind}_interface_is_compatible" "$NEEDS_PRIVILEGES"
+	elif [ "$kind" = corosync_default ] && ! is_privileged; then
+		skip "${kind}_interface_is_compatible" "$NEEDS_PRIVILEGES"
+	elif [ "$kind" = corosync_default ] && ! command -v corosync > /dev/null; then
+		skip "${kind}_interface_is_compatible" "corosync is not installed"
 	else
 		check "${kind}_interface_is_compatible" still_true "$kind"
 	fi

@@ -1,44 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # shellcheck disable=SC2317	# called by name
-# Tests the section "EXAMPLE CONFIGURATIONS" of qdisk-setup(7). Needs root and loop devices.
+# Tests the example files of qdisk-setup(7). Needs root and loop devices.
 #
-# The real corosync and qdiskd validate the corosync.conf of each example, and the real fence agents
-# the names of its parameters. No node is fenced.
+# The real corosync and qdiskd validate the corosync.conf, and the real fence agents the names of
+# the parameters of the fence devices. No node is fenced.
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
 # shellcheck source=tests/integration/device/setup_nodes.inc
 . ./setup_nodes.inc
-# shellcheck source=tests/integration/cluster/page.inc
-. ../cluster/page.inc
-first_example="Two servers with BMCs"
+examples=$PWD/../../../qdiskd/packages/examples
 conf=$tmp/n1/etc/corosync/corosync.conf
-
-# ---- Reading the page ----
-
-page_adapt() { sed -E "s,192\.0\.2\.,10.99.0.,g" <<< "$1"; }
-
-# shown SECTION FIRST [LAST]: print the lines of the example from the pattern FIRST to the pattern
-# LAST, or to the end of the block. Fail if there are none.
-shown() {
-	page_adapt "$(sed -n "/^\.Ss $1\$/,/^\.S[sh] /p" "$PAGES/qdisk-setup.7" | sed -n "/^$2/,/^${3:-\.Ed}/p")" | grep '^[^.]'
-}
-
-# ---- Comparing the result with the page ----
-
-# Print one word per line, without comments and continuation marks.
-words() { sed -E '/^#/d; s/\\e$//' | tr -s ' \t' '\n' | grep .; }
-
-# shown_or_first SECTION FIRST [LAST]: what an example does not show is as in the first example.
-shown_or_first() { shown "$@" || shown "$first_example" "${@:2}"; }
-
-shown_corosync_conf() {
-	local name
-	for name in totem logging nodelist quorum; do
-		shown_or_first "$1" "$name {" '}'
-	done
-}
 
 # ---- Validating the result ----
 
@@ -60,10 +33,10 @@ daemons_accept() {
 		"$@"' "$tmp/own_disks" "$BUILD/qdiskd" -n
 }
 
-# agents_accept SECTION: look up each parameter of the fence devices in the metadata of their agent.
+# agents_accept FILE: look up each parameter of the fence devices in the metadata of their agent.
 agents_accept() {
 	local agent name
-	shown_or_first "$1" 'primitive ' | grep -vE '^ *(meta|op) ' | words > "$tmp/devices"
+	grep -vE '^(#| *(meta|op) )' "$examples/$1" | tr -s ' ' '\n' > "$tmp/devices"
 	agent=$(sed -n 's/^stonith://p' "$tmp/devices" | sort -u)
 	"/usr/sbin/$agent" -o metadata > "$tmp/metadata" || return 1
 	while read -r name; do
@@ -77,16 +50,17 @@ timeouts_are_those_of_add_disk() {
 
 # ---- The examples ----
 
-example() {	# SECTION DISK
+corosync_conf_is_accepted() {	# DISK
 	local uuid
 	fixture_reset
-	node 1 corosync-keygen && node 1 "$MKQDISK" -y -c "$2" -l alpha &&
-		uuid=$(node 1 "$BUILD/qdisk-setup-helper" uuid "$2") || return 1
-	shown_corosync_conf "$1" | sed "s/uuid: .*/uuid: $uuid/" > "$conf"
-	timeouts_are_those_of_add_disk && agents_accept "$1" && daemons_accept
+	node 1 corosync-keygen && node 1 "$MKQDISK" -y -c "$1" -l alpha &&
+		uuid=$(node 1 "$BUILD/qdisk-setup-helper" uuid "$1") || return 1
+	sed "s/uuid: .*/uuid: $uuid/; s/192\.0\.2\./10.99.0./" "$examples/corosync.conf" > "$conf"
+	timeouts_are_those_of_add_disk && daemons_accept
 }
 
-plan 2
+plan 3
 loop 72K 512
-check example_with_bmcs_is_valid example "$first_example" "$dev"
-check example_with_storage_fencing_is_valid example "Virtual machines with storage fencing" "$dev"
+check example_corosync_conf_is_valid corosync_conf_is_accepted "$dev"
+check example_with_bmcs_is_valid agents_accept fence-ipmi.crm
+check example_with_storage_fencing_is_valid agents_accept fence-scsi.crm

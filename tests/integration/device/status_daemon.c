@@ -56,6 +56,10 @@ static void add_details(struct status_snapshot *s)
 	s->pacemaker.cluster.nodes = (struct pacemaker_nodes){ .online = 3, .serving = 1 };
 	s->has_guests = true;
 	s->node[1].device_ms = 300;
+	s->uses_proofs = true;
+	s->proves_off = qd_bit(2);
+	s->node[0].proof.state = STATUS_UNPROVEN;
+	s->node[1].proof = (struct status_proof){ STATUS_BY_DRILL, 1800000000 };
 	s->fence_node = 2;
 	s->maintenance_s = 600;
 	(void)snprintf(s->maintenance_reason, sizeof(s->maintenance_reason), "SAN work");

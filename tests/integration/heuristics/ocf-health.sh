@@ -75,6 +75,24 @@ turns "red ends if the peer is unfit too" red yellow qdisk-health=yellow qdisk-s
 qdiskd_reports ''
 turns "node keeps its color if its own score is unknown" green green $green $scored
 
+# after NAME UNFIT_MS COLOR: a monitor must choose this color for a node that has
+# been unfit for so long.
+after() {
+	cib_write yellow $green $scored
+	: >"$dir/updates"
+	awk -v ms="$2" '{ printf "red %.0f\n", $1 * 1000 - ms }' /proc/uptime >"$dir/qdisk-health-default.state"
+	run env PATH="$dir:$PATH" CIB_file="$dir/cib.xml" HA_RSCTMP="$dir" OCF_RESKEY_CRM_meta_on_node=n1 \
+		OCF_RESKEY_CRM_meta_interval=$MONITOR_MS "$top/heuristics/ocf-health" monitor
+	grep -qx -- "-n qdisk-health -U $3" "$dir/updates"
+	verdict "$1" $? "status $status: $(tr '\n' '|' <"$dir/updates")"
+}
+
+# The interval is long, so that the time for which the agent itself runs does not matter.
+MONITOR_MS=20000
+qdiskd_reports 0 6600
+after "unfit node is still yellow after two monitor intervals" $((6600 + 2 * MONITOR_MS + 1000)) yellow
+after "unfit node turns red just after three monitor intervals" $((6600 + 3 * MONITOR_MS + 10)) red
+
 # rejects NAME TEXT VARIABLE=VALUE...: a monitor reports this text, and does not evaluate "1/0".
 rejects() {
 	name=$1 text=$2

@@ -67,7 +67,6 @@ expected_failure() {
 intended_difference() {
 	local tko="a node that has missed tko heartbeats is fenced"
 	[[ $2 != request_without_qdiskd:*:3:???? ]] || echo "restarts downtime: a DC without qdiskd lacks the vote, and stops the services"
-	[ "$1" != add ] || return 0
 	case $1:$2 in
 	classic:short_pause,5:1:1:2:fast) echo "restarts: $tko" ;;
 	classic:short_pause,5:2:2:*) echo "downtime: $tko" ;;
@@ -83,6 +82,7 @@ intended_difference() {
 	conf:link_to_room_with_disk,*:[35]:????) echo "downtime: without outage mode, the room with the disk wins" ;;
 	conf:power_after_disk_loss:* | *:power_and_disk:*:2:fast | *:request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
+	add:*) ;;
 	*:power_and_disk:*:3:fast | *:lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
 	esac
 }
@@ -830,8 +830,9 @@ fault_wrong_ranking() {
 	unreachable "$(another_node "$1")" 251
 	path_cut "$1" 253
 	fault_cluster_traffic "$1"
-	! has_disk || await 60 nodes_quorate "$1"
+	! has_disk || await 60 has_won "$1"
 }
+has_won() { nodes_quorate "$1" || log_contains "$1" "so it is fenced first"; }
 
 # The node's addresses are on a bridge that also has a guest, as on a hypervisor, so the bridge keeps
 # its carrier when the cable is pulled. The BMCs and the default gateway are on a second network.

@@ -72,7 +72,10 @@ freeze_fault_pauses_all_processes_after_reboot() {
 	fault_begin power 1
 	await 30 node_off 1
 	fault_end power 1
-	await 60 runs qdiskd 1
+
+	# If the peers had already listed the node, its corosync is held for token + consensus. They may
+	# also fence it once meanwhile.
+	await 150 runs qdiskd 1
 	freeze_fault_pauses_all_processes
 }
 
@@ -80,6 +83,9 @@ daemon_faults_terminate_or_suspend_the_daemon() {
 	lasts qdiskd kill gone
 	lasts qdiskd stop stopped
 	lasts qdiskd leave gone
+
+	# A daemon that is still starting would write no heartbeats while corosync is held, and be fenced.
+	await 60 status_is 1 '.cycles > 2' true
 	lasts corosync csstop stopped
 	lasts corosync cskill gone
 	lasts corosync csleave gone
@@ -87,7 +93,7 @@ daemon_faults_terminate_or_suspend_the_daemon() {
 
 daemon_is_restarted() {
 	local before
-	await 30 runs qdiskd 1
+	await 90 node_quorate 1 # corosync is held after its crash
 	before=$(service_pid qdiskd 1)
 	fault_begin restart 1
 	await 30 is_another qdiskd 1 "$before"

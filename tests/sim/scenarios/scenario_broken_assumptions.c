@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios that break an assumption of qdisk-proof(7). Two partitions then become quorate, and
+/* Scenarios that break an assumption of doc/proof.txt. Two partitions then become quorate, and
  * qdiskd cannot prevent that. The checker must recognize the broken assumption and report nothing,
  * so that every failing seed means a defect. */
 #include "../sim.h"
@@ -48,8 +48,7 @@ SCENARIO(checker_reports_split_brain_if_smaller_quorum_could_be_read)
 	EXPECT(true, "");
 	sim_votes_reload(w, &w->node[2], 7, /* device */ 0);
 	sim_check_event(w);
-	if (!w->check.failed || strcmp(w->check.name, "no-split-brain") != 0)
-		sim_scenario_fail("the split brain is not reported");
+	sim_expect_violation(w, "no-split-brain");
 }
 
 /* No assumption is broken here. Nodes 1 and 2 remove the quorum disk while the corosync of node 3 is

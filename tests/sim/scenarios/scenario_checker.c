@@ -5,15 +5,6 @@
 
 #include "../sim.h"
 
-/* Fail unless exactly this property was reported. */
-static void reported(const struct sim_world *w, const char *name)
-{
-	if (!w->check.failed)
-		sim_scenario_fail("nothing is reported");
-	if (strcmp(w->check.name, name) != 0)
-		sim_scenario_fail(w->check.name);
-}
-
 static void reported_with_defects(struct sim_world *w, uint32_t defects, uint32_t defect_node,
 				  const char *name)
 {
@@ -22,7 +13,7 @@ static void reported_with_defects(struct sim_world *w, uint32_t defects, uint32_
 	w->setup.defect_node = defect_node;
 	sim_stage_networks(w, "abb");
 	sim_stage_pass(w, 60000);
-	reported(w, name);
+	sim_expect_violation(w, name);
 }
 
 /* This causes a real split brain, through the models of membership and polling. */
@@ -37,7 +28,7 @@ SCENARIO(checker_reports_split_brain_for_two_quorate_views)
 	w->node[0].co.reported_view = 1;
 	w->node[1].co.reported_view = w->node[2].co.reported_view = 6;
 	sim_check_event(w);
-	reported(w, "no-split-brain");
+	sim_expect_violation(w, "no-split-brain");
 }
 
 SCENARIO(checker_reports_two_voting_masters)
@@ -54,7 +45,7 @@ SCENARIO(checker_reports_two_voting_masters)
 	EXPECT(true, "");
 	w->node[2].d.engine.state.role = QD_STATE_MASTER;
 	sim_check_event(w);
-	reported(w, "single-voting-master");
+	sim_expect_violation(w, "single-voting-master");
 }
 
 /* The nodes of a separated pair fence each other. Node 2 has noticed the separation late, has not yet
@@ -86,10 +77,10 @@ SCENARIO(checker_reports_mutual_fencing_unless_a_race_explains_it)
 {
 	for (enum separation separation = NOTICED_LATE; separation <= MISSED; separation++) {
 		commands_cross(w, separation, /* without_disk */ false);
-		reported(w, "no-mutual-fencing");
+		sim_expect_violation(w, "no-mutual-fencing");
 		commands_cross(w, separation, /* without_disk */ true);
 		if (separation == NOT_NOTICED)
-			reported(w, "no-mutual-fencing");
+			sim_expect_violation(w, "no-mutual-fencing");
 		else
 			EXPECT(true, "");
 	}
@@ -110,7 +101,7 @@ SCENARIO(checker_reports_vote_after_eviction)
 	w->check.evicted[2].count = 1;
 	w->check.evicted[2].incarnation[0] = w->node[1].d.engine.state.self.incarnation;
 	sim_stage_pass(w, 2000);
-	reported(w, "no-vote-after-eviction");
+	sim_expect_violation(w, "no-vote-after-eviction");
 }
 
 SCENARIO(checker_reports_second_write_in_flight)
@@ -129,7 +120,7 @@ SCENARIO(checker_reports_watchdog_pet_after_withdraw_timeout)
 	sim_stage_pass(w, 7500);
 	EXPECT(true, "");
 	sim_check_pet(w, &w->node[1]);
-	reported(w, "withdraw_timeout");
+	sim_expect_violation(w, "withdraw_timeout");
 }
 
 SCENARIO(checker_reports_late_initial_election)
@@ -144,7 +135,7 @@ SCENARIO(checker_reports_late_initial_election)
 	for (uint32_t i = 0; i < 3; i++)
 		w->node[i].hang_until = sim_cycles(w, 60);
 	sim_stage_pass(w, 40000);
-	reported(w, "initial-election");
+	sim_expect_violation(w, "initial-election");
 }
 
 SCENARIO(checker_reports_late_re_election)
@@ -157,7 +148,7 @@ SCENARIO(checker_reports_late_re_election)
 	w->goal.master_name = "re-election";
 	sim_push(w, w->goal.master_by, SIM_EV_CHECK_GOALS, 0, 1, 0);
 	sim_stage_pass(w, 40000);
-	reported(w, "re-election");
+	sim_expect_violation(w, "re-election");
 }
 
 /* Two of three nodes die while the disk of the third hangs, so it cannot take over. */
@@ -171,7 +162,7 @@ static void violate_quorum_goal(struct sim_world *w, const char *name)
 	sim_power_off(w, &w->node[0], "dies");
 	sim_power_off(w, &w->node[1], "dies");
 	sim_stage_pass(w, 100000);
-	reported(w, name);
+	sim_expect_violation(w, name);
 }
 
 SCENARIO(checker_reports_survivor_without_quorum)
@@ -190,7 +181,7 @@ SCENARIO(checker_reports_nondeterministic_replay)
 	sim_setup_draw(&s, 7, SIM_CALM, 3, 0);
 	s.defects = SIM_DEFECT_RANDOM;
 	(void)sim_seed_run(w, &s, /* twice */ true);
-	reported(w, "deterministic-replay");
+	sim_expect_violation(w, "deterministic-replay");
 }
 
 /* ---- Shrinking and reproducing a violation ---- */
@@ -248,8 +239,7 @@ static const char *shrink(struct sim_world *w, struct sim_options o, const char 
 	if (!find_broken(w, &o, name))
 		return "the defect breaks nothing";
 	(void)sim_shrink(w, &o);
-	if (!w->check.failed || strcmp(w->check.name, name) != 0)
-		return "what is left violates something else";
+	sim_expect_violation(w, name);
 	if (w->fault_count > most)
 		return too_many;
 	hash = w->trace.hash;
@@ -261,8 +251,7 @@ static const char *shrink(struct sim_world *w, struct sim_options o, const char 
 	free(command);
 	if (!good)
 		return "the printed command is not understood";
-	if (!w->check.failed || strcmp(w->check.name, name) != 0)
-		return "the printed command violates something else";
+	sim_expect_violation(w, name);
 	return w->trace.hash == hash ? NULL : "the printed command gives another run";
 }
 

@@ -4,12 +4,10 @@
 #include "../sim.h"
 
 /* Fail unless this property was reported with a message that contains `text`. */
-static void reported(const struct sim_world *w, const char *name, const char *text)
+static void reported(struct sim_world *w, const char *name, const char *text)
 {
-	if (!w->check.failed)
-		sim_scenario_fail("nothing is reported");
-	if (strcmp(w->check.name, name) != 0 || !strstr(w->check.text, text))
-		sim_scenario_fail(w->check.text);
+	sim_expect_violation(w, name);
+	EXPECT(strstr(w->check.text, text), w->check.text);
 }
 
 /* Make node 2 cast the vote with this ring ID, bypassing the protocol. */

@@ -90,8 +90,7 @@ SCENARIO(fresh_disk_gives_no_vote_before_all_nodes_have_used_it)
 		if (s.seed & 1)
 			sim_boot(w, &w->node[2]);
 		else
-			qd_engine_fenced(&sim_master(w)->d.engine, 3, 0, QD_FENCE_SUCCESS,
-					 /* first_hand */ true);
+			EXPECT(sim_confirm(w, sim_master(w), 3), "the confirmation is refused");
 		sim_stage_pass(w, 60000);
 		EXPECT(casts(w, 1) && casts(w, 2),
 		       "there are no votes when all have used it, or are off");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios in which a lost node may keep its services. See qdisk-protocol(7), "Fencing before the
+/* Scenarios in which a lost node may keep its services. See doc/protocol.txt, "Fencing before the
  * vote". */
 #include "../sim.h"
 
@@ -140,6 +140,73 @@ SCENARIO(node_that_is_lost_while_pacemaker_joins_is_fenced)
 	}
 }
 
+SCENARIO(node_without_qdiskd_that_is_lost_while_pacemaker_joins_is_fenced)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_setup setup = sim_stage_default_times(nodes);
+		struct sim_node *lost;
+
+		setup.outage_mode = true;
+		setup.without_cluster_conf = UINT32_MAX;
+		lost = cluster_start(w, setup);
+		sim_daemon_stop(w, lost);
+		sim_stage_wait(w, 5000);
+		w->setup.pacemaker_forgets = true;
+		for (uint32_t i = 0; i + 1 < nodes; i++)
+			w->node[i].pacemaker.started_at = w->now;
+		isolate_last_node(w);
+		expect_takeover(w, lost);
+		EXPECT(lost->forgotten, "Pacemaker has not forgotten the node");
+	}
+}
+
+SCENARIO(node_that_stops_qdiskd_before_pacemaker_is_not_fenced)
+{
+	for (uint32_t run = 0; run < 6; run++) {
+		struct sim_node *n = cluster_start(w, sim_stage_default_times(2 + run / 2));
+
+		sim_daemon_stop(w, n);
+		sim_stage_wait(w, run % 2 ? 5000 : 500);
+		w->goal.quorate = 1;
+		w->goal.quorate_from = w->now;
+		w->goal.quorate_name = "survivor-quorum";
+		sim_corosync_stop(w, n, /* clean */ true);
+		sim_stage_wait(w, 60000);
+		EXPECT(n->on && !fencings(w), "the node was fenced");
+	}
+}
+
+/* Node 1 has requested the fencing of node 2, and then fails. Both devices work, but slowly. */
+static void requester_fails(struct sim_world *w,
+			    void (*fault)(struct sim_world *, struct sim_node *))
+{
+	struct sim_node *other = cluster_start(w, sim_stage_default_times(2));
+
+	w->setup.devices_act_last = true;
+	w->node[0].pacemaker.operation_ms = other->pacemaker.operation_ms = 4800;
+	other->pacemaker.serves = false;
+	isolate_last_node(w);
+	EXPECT(sim_stage_until(w, 100, node_1_fences), "node 1 does not fence");
+	other->pacemaker.device_works = true;
+	w->setup.refused = EXCEPTION(pending_request, true);
+	sim_stage_wait(w, 400);
+	fault(w, &w->node[0]);
+	sim_stage_wait(w, 10000);
+	EXPECT(w->node[0].on && !other->on, "the wrong nodes were fenced");
+}
+
+static void daemon_restarts(struct sim_world *w, struct sim_node *n)
+{
+	sim_daemon_stop(w, n);
+	sim_stage_wait(w, 500);
+	sim_daemon_start(w, n);
+}
+
+SCENARIO(request_holds_back_its_target_although_the_sender_restarts)
+{
+	requester_fails(w, daemon_restarts);
+}
+
 SCENARIO(loss_of_power_costs_the_survivors_no_quorum)
 {
 	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
@@ -252,26 +319,35 @@ SCENARIO(vote_does_not_wait_while_fencing_is_suspended)
 	EXPECT(is_quorate_without(&w->node[0], lost) && !fencings(w), "node 1 fences first");
 }
 
-SCENARIO(survivor_of_an_outage_keeps_quorum_when_the_disk_returns)
+static void disk_returns_after_a_takeover(struct sim_world *w, uint32_t nodes)
 {
-	struct sim_setup setup = sim_stage_default_times(2);
+	struct sim_setup setup = sim_stage_default_times(nodes);
 	struct sim_node *lost;
 
 	setup.outage_mode = true;
 	setup.without_cluster_conf = UINT32_MAX;
 	lost = cluster_start(w, setup);
 
-	/* Node 1 reads the peer's last heartbeat only when the disk returns. */
-	w->node[0].error_per_mille = 1000;
+	/* The survivors read the peer's last heartbeat only when the disk returns. */
+	for (uint32_t i = 0; i < nodes - 1; i++)
+		w->node[i].error_per_mille = 1000;
 	sim_stage_wait(w, 1000);
 	lost->error_per_mille = 1000;
 	sim_stage_wait(w, 20000);
 	sim_power_off(w, lost, "loses power");
 	sim_stage_wait(w, 90000);
 	EXPECT(is_quorate_without(&w->node[0], lost), "node 1 has not taken over");
-	w->goal.quorate = 1;
+	w->goal.quorate = (1u << (nodes - 1)) - 1;
 	w->goal.quorate_from = w->now;
 	w->goal.quorate_name = "survivor-quorum";
-	w->node[0].error_per_mille = 0;
+	for (uint32_t i = 0; i < nodes - 1; i++)
+		w->node[i].error_per_mille = 0;
 	sim_stage_wait(w, 30000);
+	EXPECT(is_quorate_without(&w->node[0], lost), "node 1 has lost quorum");
+}
+
+SCENARIO(survivors_of_an_outage_keep_quorum_when_the_disk_returns)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++)
+		disk_returns_after_a_takeover(w, nodes);
 }

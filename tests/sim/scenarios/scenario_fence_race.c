@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which both nodes of a pair have a reason to fence each other, with devices that need
- * all of fence_delay. The checker verifies no-mutual-fencing. See qdisk-protocol(7), "Outage mode". */
+ * all of fence_delay. The checker verifies no-mutual-fencing. See doc/protocol.txt, "Outage mode". */
 #include "../sim.h"
 
 #define FENCE_DELAY_MS 5000u

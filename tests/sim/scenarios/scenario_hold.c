@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which a node restarts corosync quickly and changes sides. Most run twice, to show that
- * qdisk-hold-corosync is what prevents a split brain. See qdisk-proof(7), "Views that do not need the
+ * qdisk-hold-corosync is what prevents a split brain. See doc/proof.txt, "Views that do not need the
  * vote". */
 #include "../sim.h"
 
@@ -22,8 +22,7 @@ static void needs_the_hold(struct sim_world *w, story_fn *story, struct sim_setu
 {
 	s.no_hold = true;
 	story(w, s);
-	if (!w->check.failed || strcmp(w->check.name, "no-split-brain") != 0)
-		sim_scenario_fail("there is no split brain without the hold");
+	sim_expect_violation(w, "no-split-brain");
 	s.no_hold = false;
 	story(w, s);
 	EXPECT(sim_all_quorate(w, winners), "the new partition has no quorum");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which a node is paused while it has the vote, and no watchdog resets it. The checker
- * verifies no-split-brain. See qdisk-protocol(7), "Voting mark". */
+ * verifies no-split-brain. See doc/protocol.txt, "Voting mark". */
 #include "../sim.h"
 
 static const char *const networks[] = { [2] = "ab", [3] = "abb", [4] = "abbb" };

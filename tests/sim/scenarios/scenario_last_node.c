@@ -1,18 +1,17 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios in which the last node of a pair stalls or is paused. See qdisk-protocol(7), "The last
- * node of a pair". Nothing resets a paused node here, and the checker verifies no-split-brain. */
+/* Scenarios in which the last node of a pair stalls or is paused. See doc/protocol.txt, "Stalls".
+ * Nothing resets a paused node here, and the checker verifies no-split-brain. */
 #include "../sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */
 
 /* Let node 1 fence its dead peer, and return node 1. */
-static struct sim_node *last_node(struct sim_world *w, bool watchdog, bool has_disk)
+static struct sim_node *last_node(struct sim_world *w, bool has_disk)
 {
 	struct sim_setup s = sim_stage_default_times(2);
 	struct sim_node *n = &w->node[0];
 
 	s.outage_mode = true;
-	s.watchdog = watchdog;
 	s.stall_reset = false;
 	sim_stage(w, s);
 	sim_stage_pass(w, 20 * SECOND);
@@ -36,7 +35,7 @@ static void carries_on(struct sim_world *w)
 SCENARIO(last_node_survives_a_stall_of_corosync)
 {
 	for (uint32_t has_disk = 0; has_disk < 2; has_disk++) {
-		struct sim_node *n = last_node(w, /* watchdog */ false, has_disk);
+		struct sim_node *n = last_node(w, has_disk);
 
 		sim_corosync_freeze(w, n);
 		sim_stage_pass(w, 90 * SECOND);
@@ -49,7 +48,7 @@ SCENARIO(last_node_survives_a_stall_of_corosync)
 SCENARIO(last_node_survives_a_pause)
 {
 	for (uint32_t has_disk = 0; has_disk < 2; has_disk++) {
-		struct sim_node *n = last_node(w, /* watchdog */ false, has_disk);
+		struct sim_node *n = last_node(w, has_disk);
 
 		sim_freeze(w, n);
 		sim_stage_pass(w, 90 * SECOND);
@@ -58,15 +57,9 @@ SCENARIO(last_node_survives_a_pause)
 	}
 }
 
-SCENARIO(last_node_with_a_watchdog_kills_its_stalled_corosync)
-{
-	sim_corosync_freeze(w, last_node(w, /* watchdog */ true, /* has_disk */ true));
-	AWAIT(sim_stage_log_count(w, QD_LOGMSG_STALLED_VOTE, 1, 0, 0), 100);
-}
-
 SCENARIO(last_node_kills_its_stalled_corosync_when_its_peer_returns)
 {
-	struct sim_node *n = last_node(w, /* watchdog */ false, /* has_disk */ true);
+	struct sim_node *n = last_node(w, /* has_disk */ true);
 
 	sim_corosync_freeze(w, n);
 	sim_stage_pass(w, 90 * SECOND);
@@ -78,7 +71,7 @@ SCENARIO(last_node_kills_its_stalled_corosync_when_its_peer_returns)
 
 SCENARIO(peer_of_a_paused_last_node_gets_no_vote_when_the_mark_expires)
 {
-	struct sim_node *n = last_node(w, /* watchdog */ false, /* has_disk */ true);
+	struct sim_node *n = last_node(w, /* has_disk */ true);
 
 	w->setup.fence_ok_per_mille = 0;
 	sim_freeze(w, n);

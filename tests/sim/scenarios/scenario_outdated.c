@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* A node whose data may be outdated does not start alone: qdisk-protocol(7), "Startup wait". The
+/* A node whose data may be outdated does not start alone: doc/protocol.txt, "Startup wait". The
  * checker verifies no-outdated-start throughout. */
 #include "../sim.h"
 

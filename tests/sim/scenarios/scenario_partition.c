@@ -25,6 +25,46 @@ static void master_is_isolated(struct sim_world *w, bool master_wins)
 	       "its last heartbeat is taken for a false success");
 }
 
+/* Node 1, the master of a pair, loses its power, its corosync or its network. */
+SCENARIO(pair_needs_no_election_when_the_lost_master_cannot_bid)
+{
+	for (uint32_t fault = 0; fault < 3; fault++) {
+		struct sim_setup s = sim_stage_default_times(2);
+		struct sim_node *heir = &w->node[1];
+		uint64_t since;
+
+		s.probes = s.devices_in_group_0 = true;
+		sim_stage(w, s);
+		since = w->now;
+		if (fault == 0)
+			sim_power_off(w, &w->node[0], "dies");
+		else if (fault == 1)
+			sim_corosync_stop(w, &w->node[0], /* clean */ false);
+		else
+			sim_stage_networks(w, "ba");
+		AWAIT(heir->d.engine.state.cs.members == qd_bit(2), 1000);
+		sim_stage_wait(w, 2 * (uint64_t)heir->d.params.timings.interval_ms + 50);
+		EXPECT(sim_master(w) == heir, "node 2 is not master after two intervals");
+		EXPECT(fault != 2 || !sim_stage_log_count(w, QD_LOGMSG_BID, 2, 0, since),
+		       "the successor bids");
+	}
+}
+
+/* Nodes 2 and 3 find that the token stands still, whereas node 3 keeps repeating it to node 1. */
+SCENARIO(node_before_a_broken_link_probes_in_time_because_its_peer_asks)
+{
+	struct sim_setup s = sim_stage_default_times(3);
+	uint64_t since;
+
+	s.probes = true;
+	sim_stage(w, s);
+	since = w->now;
+	sim_stage_networks(w, "aba");
+	sim_stage_wait(w, s.token_ms);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_PROBING, 1, 0, since) == 1,
+	       "node 1 does not probe");
+}
+
 SCENARIO(peer_of_an_isolated_master_never_loses_quorum)
 {
 	master_is_isolated(w, false);

@@ -126,10 +126,10 @@ static bool undone_2(struct sim_world *w)
 }
 
 /* Node 2 withdraws its vote while the token is lost and casts it in the next membership, where the
- * withdrawal is delivered after the cast. The token is lost again before the daemon notices. If the
- * daemon repeated its cast now, that could be delivered in a partition that has lost. The checker
+ * withdrawal is delivered after the cast. The token is lost again before the daemon notices. Its
+ * renewal therefore sends a message, which would be delivered in a partition that has lost. The checker
  * verifies no-split-brain. */
-SCENARIO(vote_undone_by_an_older_message_waits_for_an_echo)
+SCENARIO(renewal_of_an_undone_vote_does_not_count_in_the_next_membership)
 {
 	struct sim_setup s = sim_stage_setup(3);
 
@@ -146,8 +146,9 @@ SCENARIO(vote_undone_by_an_older_message_waits_for_an_echo)
 	sim_stage_networks(w, "abc");
 	sim_stage_pass(w, 5000);
 	EXPECT(w->node[1].co.members == 3, "there is another ring by now");
-	EXPECT(!w->node[1].co.cast, "a 1 is polled while nobody can hear it");
+	EXPECT(w->node[1].co.cast, "the vote is not renewed");
 	sim_stage_pass(w, 80000);
+	EXPECT(w->node[1].co_gen > 1, "the loser's corosync is not killed");
 	EXPECT(sim_all_quorate(w, 1), "the master's side is not quorate");
 }
 
@@ -237,20 +238,12 @@ static void stage_late_cast(struct sim_world *w)
 	       "it is not carried out while the token is lost");
 }
 
-/* The daemon must kill that corosync within two intervals and before the new membership, because
- * the daemon itself may be dead by then. */
-SCENARIO(late_cast_kills_corosync_before_the_next_membership)
+/* That cast would make node 1 quorate beside the others, so it must never be delivered. */
+SCENARIO(late_cast_kills_corosync_before_it_is_delivered)
 {
-	struct sim_node *n = &w->node[0];
-	uint64_t resumed_at;
-
 	stage_late_cast(w);
-	resumed_at = w->now;
-	while (n->co.up && w->now < resumed_at + sim_cycles(w, 3))
-		sim_run(w, w->now + 1);
-	EXPECT(!n->co.up, "corosync is not ended");
-	EXPECT(w->now <= resumed_at + sim_cycles(w, 2) + 5000, "it is ended late");
 	sim_stage_pass(w, 60000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_STALE_VOTE, 1, 0, 0), "corosync is not ended");
 	EXPECT(sim_all_quorate(w, 6), "the others are not quorate at the end");
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for nodes without cluster.conf and without a watchdog, which rejoin after an eviction.
- * The checker verifies no-unrequested-reset. See qdisk-protocol(7), "Evictions". */
+ * The checker verifies no-unrequested-reset. See doc/protocol.txt, "Evictions". */
 #include "../sim.h"
 
 static struct sim_setup rejoining_pair(bool fencing)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* A scenario that replays qdisk-proof(7), "A worked timeline", and verifies its times. */
+/* A scenario that replays doc/proof.txt, "A worked timeline", and verifies its times. */
 #include "../sim.h"
 
 static bool master_3(struct sim_world *w)

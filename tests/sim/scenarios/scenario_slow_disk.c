@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which the quorum disk works, but every request is slow. They check the limits that
- * qdisk-protocol(7) states in "Slow disks". */
+ * doc/protocol.txt states in "Slow disks". */
 #include "../sim.h"
 
 #define TAKEOVER_MS 25000u /* including a fence agent that takes up to 2 seconds */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for the sole survivor and for nodes that start later, mostly with default settings. See
- * qdisk-protocol(7), "Survivor lease". The checker verifies no-split-brain. */
+ * doc/protocol.txt, "Survivor lease". The checker verifies no-split-brain. */
 #include "../sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */

@@ -132,7 +132,7 @@ SCENARIO(stale_view_is_tolerated_beside_a_minority_without_the_vote)
 
 	stage_steady(w, 2, /* master_wins */ false);
 	get_stuck(w, &w->node[0], 400);
-	sim_stage_pass(w, 10000);
+	AWAIT(master->state.partition.nodes, 100000);
 	qd_engine_probed(master, (struct qd_probe){ .id = master->state.partition.probe_id,
 						    .results = QD_EXT_SERVING });
 	sim_stage_pass(w, 290000);
@@ -172,10 +172,7 @@ SCENARIO(checker_reports_view_overlap_beyond_the_bound)
 		w->node[1].d.engine.state.stale_view.since_ms = 0;
 		sim_stage_pass(w, 1000);
 	}
-	if (!w->check.failed)
-		sim_scenario_fail("nothing is reported");
-	if (strcmp(w->check.name, "bounded-view-overlap") != 0)
-		sim_scenario_fail(w->check.text);
+	sim_expect_violation(w, "bounded-view-overlap");
 }
 
 /* The daemon starts while corosync forms no membership, so its registration does not return. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* A starting partition waits for the absent nodes: qdisk-protocol(7), "Startup wait". The checker
+/* A starting partition waits for the absent nodes: doc/protocol.txt, "Startup wait". The checker
  * verifies no-early-start throughout. wait_for_last is off, because the wait does not depend on it. */
 #include "../sim.h"
 

@@ -53,7 +53,7 @@ SCENARIO(master_without_pacemaker_follows_a_peer_and_still_fences_on_request)
 	node_3_dies(w);
 	EXPECT(!master_acted_on(w, 3),
 	       "the master ignores the suspension that node 3 has reported");
-	qd_engine_fence(&w->node[0].d.engine, 3);
+	sim_request_fence(w, &w->node[2]);
 	sim_stage_pass(w, 100000);
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1,
 	       "the request is not carried out");

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios for the transient faults of an ordinary data center, with default settings. None of
- * them may get a live node fenced. See qdisk-proof(7), "Transient faults". */
+ * them may get a live node fenced. See doc/proof.txt, "Transient faults". */
 #include "../sim.h"
 
 #define SECOND 5000u /* in thousandths of an interval of 200 ms */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which the winner of a network partition is slow to fence, or cannot fence although
- * its probes succeed. See qdisk-protocol(7), "If fencing fails". */
+ * its probes succeed. See doc/protocol.txt, "If fencing fails". */
 #include <string.h>
 
 #include "../sim.h"
@@ -81,6 +81,20 @@ SCENARIO(winner_passes_the_turn_only_after_its_pending_operation)
 	EXPECT(!w->node[0].co.reported_quorate, "node 1 has not withdrawn the vote");
 	EXPECT(!w->node[1].co.reported_quorate, "node 2 is quorate too early");
 	sim_stage_wait(w, 1000 + HANDOVER_MS);
+	expect_winner(w, 2);
+}
+
+/* Under the policy "stop", the requests are Pacemaker's own, and the turn ends during the second. */
+SCENARIO(winner_stays_master_while_pacemaker_repeats_its_request)
+{
+	cluster_start(w, 2, /* freezes */ false, QD_TURN_MS - 2000);
+	w->node[1].pacemaker.device_works = true;
+	network_fails(w, "ab");
+	AWAIT(!w->node[0].co.reported_quorate, 10000);
+	sim_stage_wait(w, 3000);
+	EXPECT(w->node[0].pacemaker.pending, "no request is pending");
+	EXPECT(sim_master(w) == &w->node[0], "node 1 has stepped down");
+	sim_stage_wait(w, QD_TURN_MS - 7000 + HANDOVER_MS);
 	expect_winner(w, 2);
 }
 
@@ -181,6 +195,52 @@ SCENARIO(majority_that_cannot_fence_gives_way_to_the_services)
 	no_side_can_fence(w, "aab", 3, 1);
 }
 
+/* No node reaches a fence device until it is put into group 0. Node 1 is master. */
+static void devices_are_out_of_reach(struct sim_world *w, const char *groups, uint32_t serving)
+{
+	cluster_start(w, (uint32_t)strlen(groups), /* freezes */ false, 1000);
+	w->setup.devices_in_group_0 = true;
+	sim_by_id(w, serving)->pacemaker.serves = true;
+	for (uint32_t i = 0; i < w->setup.nodes; i++)
+		w->node[i].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
+	network_fails(w, groups);
+	sim_stage_wait(w, 60000);
+}
+
+static void last_node_reaches_devices_and_takes_over(struct sim_world *w)
+{
+	struct sim_node *last = &w->node[w->setup.nodes - 1];
+
+	EXPECT(sim_master(w) != last, "the node has the turn already");
+	last->group = 0;
+	last->pacemaker.device_works = true;
+	sim_stage_wait(w, QD_PROBE_PERIOD_MS + QD_TURN_MS + 2 * HANDOVER_MS);
+	EXPECT(!w->node[0].on, "node 1 was not fenced");
+	expect_winner(w, last->id);
+}
+
+/* Its first probe has failed, so the master had no reason to stop the services for it. */
+SCENARIO(partition_that_reaches_a_device_late_gets_its_first_turn)
+{
+	devices_are_out_of_reach(w, "ab", 1);
+	last_node_reaches_devices_and_takes_over(w);
+}
+
+SCENARIO(majority_gives_way_to_stopped_services_only_when_their_node_can_fence)
+{
+	devices_are_out_of_reach(w, "aab", 3);
+	EXPECT(handovers(w) == 0, "the majority has given way in vain");
+	last_node_reaches_devices_and_takes_over(w);
+}
+
+/* The master's new probes must cover its own partition, or it misjudges whose device the other has asked. */
+SCENARIO(majority_that_has_forgotten_the_partition_still_gives_way)
+{
+	devices_are_out_of_reach(w, "aab", 3);
+	w->node[0].d.engine.state.partition = (struct qd_partition){ 0 };
+	last_node_reaches_devices_and_takes_over(w);
+}
+
 /* The protocol's knowledge of the partition is lost, as it is when qdiskd restarts. */
 SCENARIO(winner_that_has_forgotten_the_partition_still_passes_the_turn)
 {
@@ -196,21 +256,19 @@ SCENARIO(winner_that_has_forgotten_the_partition_still_passes_the_turn)
 /* ---- Three to five nodes ---- */
 
 /* The last two nodes, of which the very last runs the services, lose a split. */
-static void two_losers_are_fenced_serially(struct sim_world *w, const char *groups, qd_mask broken)
+static void two_losers_are_fenced_serially(struct sim_world *w, const char *groups)
 {
 	const uint32_t nodes = (uint32_t)strlen(groups);
 
 	for (uint32_t run = 0; run < 4; run++) {
 		cluster_start(w, nodes, /* freezes */ run % 2, run / 2 ? 30000 : 11000);
-		for (uint32_t i = 0; i < nodes; i++) {
+		for (uint32_t i = 0; i < nodes; i++)
 			w->node[i].pacemaker.device_works = w->node[i].pacemaker.serial = true;
-			w->node[i].pacemaker.broken = broken;
-		}
 		sim_by_id(w, nodes)->pacemaker.serves = true;
 		network_fails(w, groups);
 		sim_stage_wait(w, 100000);
 		for (uint32_t id = 1; id <= nodes; id++)
-			EXPECT(sim_by_id(w, id)->on == (id < nodes - 1 || qd_has(broken, id)),
+			EXPECT(sim_by_id(w, id)->on == (id < nodes - 1),
 			       "the wrong nodes were fenced");
 		expect_winner(w, 1);
 	}
@@ -218,19 +276,45 @@ static void two_losers_are_fenced_serially(struct sim_world *w, const char *grou
 
 SCENARIO(winner_that_has_fenced_one_node_may_fence_the_next)
 {
-	two_losers_are_fenced_serially(w, "abc", /* broken */ 0);
-	two_losers_are_fenced_serially(w, "aabb", /* broken */ 0);
-	two_losers_are_fenced_serially(w, "aaabb", /* broken */ 0);
+	two_losers_are_fenced_serially(w, "abc");
+	two_losers_are_fenced_serially(w, "aabb");
+	two_losers_are_fenced_serially(w, "aaabb");
 }
 
-SCENARIO(winner_that_has_fenced_one_node_keeps_quorum_if_the_next_device_is_broken)
+/* Nodes 1 and 2 win a split and fence node 3. The device of node 4 passes the probe, but does not work. */
+static void second_device_is_broken(struct sim_world *w, bool freezes, uint32_t serving)
 {
-	two_losers_are_fenced_serially(w, "aabb", /* broken */ qd_bit(4));
+	cluster_start(w, 4, freezes, 11000);
+	for (uint32_t i = 0; i < 4; i++) {
+		w->node[i].pacemaker.device_works = w->node[i].pacemaker.serial = true;
+		w->node[i].pacemaker.broken = qd_bit(4);
+		w->node[i].pacemaker.network = i < 2 ? QD_EXT_GATEWAY_ANSWERS : 0;
+	}
+	sim_by_id(w, serving)->pacemaker.serves = true;
+	network_fails(w, "aabb");
+	AWAIT(!w->node[2].on, STEP_US);
+	sim_stage_wait(w, 100000);
+}
+
+SCENARIO(winner_that_has_fenced_one_node_keeps_the_turn_while_the_services_run)
+{
+	for (uint32_t run = 0; run < 3; run++) {
+		second_device_is_broken(w, /* freezes */ run > 0, /* serving */ run < 2 ? 1 : 4);
+		EXPECT(w->node[0].on && w->node[1].on, "a winner was fenced");
+		expect_winner(w, 1);
+	}
+}
+
+SCENARIO(winner_that_has_fenced_one_node_gives_way_if_the_services_have_stopped)
+{
+	second_device_is_broken(w, /* freezes */ false, /* serving */ 4);
+	EXPECT(!w->node[0].on && !w->node[1].on, "the winners were not fenced");
+	expect_winner(w, 4);
 }
 
 SCENARIO(success_outlasts_a_stall_among_the_winners_but_not_their_separation)
 {
-	two_losers_are_fenced_serially(w, "aabb", /* broken */ qd_bit(4));
+	second_device_is_broken(w, /* freezes */ true, /* serving */ 4);
 	w->node[1].pacemaker.runs = false;
 	w->node[1].pacemaker.pending = 0;
 	sim_stage_networks(w, "acbb");
@@ -462,7 +546,7 @@ static void device_answers_before_the_separation(struct sim_world *w, uint32_t s
 	sim_stage_networks(w, "ab");
 	sim_stage_wait(w, silent_ms);
 	w->node[0].group = 0;
-	w->node[0].d.engine.probe.results |= QD_EXT_CAN_FENCE;
+	w->node[0].d.probes.prober.found.results |= QD_EXT_CAN_FENCE;
 }
 
 SCENARIO(switch_that_returns_just_before_the_separation_resets_no_node)
@@ -558,6 +642,7 @@ SCENARIO(late_probe_results_do_not_interrupt_a_turn)
 	for (uint32_t i = 0; i < 2; i++)
 		w->node[i].pacemaker.network = QD_EXT_NO_CARRIER;
 	sim_stage_wait(w, QD_PROBE_PERIOD_MS + 2000);
+	EXPECT(!w->node[0].d.engine.state.network_wait.active, "node 1 interrupts its turn");
 	w->node[1].group = 0;
 	w->node[1].pacemaker.network = 0;
 	sim_stage_wait(w, 45000);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios with members whose score is insufficient. See qdisk-protocol(7), "Score". */
+/* Scenarios with members whose score is insufficient. See doc/protocol.txt, "Score". */
 #include <string.h>
 
 #include "../sim.h"
@@ -159,6 +159,5 @@ SCENARIO(checker_reports_members_that_disagree_about_quorum)
 	sim_push(w, w->now, SIM_EV_CHECK_GOALS, 0, 0, 0);
 	w->end = UINT64_MAX;
 	sim_run(w, w->now + 2 * sim_settling_time(w));
-	if (!w->check.failed || strcmp(w->check.name, "members-agree") != 0)
-		sim_scenario_fail("the disagreement is not reported");
+	sim_expect_violation(w, "members-agree");
 }

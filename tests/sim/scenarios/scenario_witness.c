@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Scenarios in which a fence device reports a success for a node that keeps running. See
- * qdisk-protocol(7), "False successes". */
+ * doc/protocol.txt, "False successes". */
 #include "../sim.h"
 
 /* How often AWAIT() checks its condition. */

@@ -17,9 +17,9 @@ cluster_is_created_on_iscsi() {
 
 is_mounted() { on "$1" "grep ' $SHARED gfs2 ' /proc/mounts"; }
 
-# Print the resources of qdisk-storage(7), with timeouts that suit a slow machine.
+# Print the example that qdisk-storage(7) uses, with timeouts that suit a slow machine.
 resources_from_manual() {
-	sed -n '/^<clone /,/^<\/clone>/p' man/qdisk-storage.7 |
+	sed -n '/^<clone /,/^<\/clone>/p' qdiskd/packages/examples/gfs2.xml |
 		sed -e "s|/dev/disk/by-id/DATA|$DATA|" -e 's/timeout="[0-9]*s"/timeout="600s"/'
 }
 

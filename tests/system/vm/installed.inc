@@ -6,6 +6,7 @@
 #
 # The caller sets $release, the working directory $guest, and $access, which says how the user becomes
 # root: "sudo" or "su".
+# shellcheck disable=SC2154	# set by the caller
 
 GUEST_TREE=/home/user/qdisk
 
@@ -68,7 +69,8 @@ repository_make() {
 
 # An emulated processor would compile for an hour, so the second copy does that too.
 tree_prepare() {
-	local build="make -s -C $GUEST_TREE -j $(nproc) tests"
+	local build
+	build="make -s -C $GUEST_TREE -j $(nproc) tests"
 	! has_kvm || build=true
 	case $access in
 	sudo) root_run "$guest/builder" "chmod -R o= $GUEST_TREE; runuser -u user -- sh -c 'umask 027; $build'" ;;

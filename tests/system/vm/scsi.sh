@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../../.." || exit 99
 . tests/system/vm/scsi.inc
 DATA=$(lun_path data)
 
-# The nodes log in as in qdisk-storage(7), "Using a NAS".
+# The nodes log in as in qdisk-storage(7), "iSCSI".
 cluster_is_created_with_fence_scsi() {
 	targets_start
 	on_nodes 'initiator_name_set

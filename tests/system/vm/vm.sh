@@ -8,8 +8,7 @@
 # vote. interval is 1 s and tko is 10, so the watchdog timeout is 12 s. When the machine stops, QEMU
 # reports the cause: the watchdog, a reset by the guest, or a power-off.
 #
-# "make check-all" runs the first scenario, in about a minute. "make soak-vm" runs all, in ten
-# minutes.
+# The first scenario takes about a minute. "make soak-vm" runs all, in ten minutes.
 set -u
 cd "$(dirname "$0")/../../.." || exit 99
 export BUILD=${BUILD:-$PWD/build}

@@ -78,6 +78,7 @@ static const struct row rows[] = {
 	FLAG_ROW(allow_kill),
 	FLAG_ROW(master_wins),
 	FLAG_ROW(wait_for_last),
+	FLAG_ROW(death_proofs),
 	{ "quorumd",
 	  "fence",
 	  Q(fence),

@@ -83,13 +83,16 @@ static bool has_storage_agent(const char *in_node, const char *fencedevices)
 	return config.has_storage_agent;
 }
 
-TEST(storage_agent_is_recognized_by_its_name_if_a_node_uses_it)
+TEST(storage_agent_is_recognized_by_its_name_or_attributes_if_a_node_uses_it)
 {
 	static const char method[] = METHOD("<device name=\"d\"/>");
 
 	assert_true(has_storage_agent(method, AGENT("fence_scsi")));
 	assert_true(has_storage_agent(method, AGENT("/usr/sbin/fence_brocade")));
-	assert_false(has_storage_agent(method, AGENT("fence_ipmilan")));
+	assert_true(has_storage_agent(method, AGENT("fence_aws_vpc_net")));
+	assert_true(has_storage_agent(METHOD("<device name='d' network_fencing='1'/>"),
+				      AGENT("fence_azure_arm")));
+	assert_false(has_storage_agent(method, AGENT("fence_azure_arm")));
 	assert_false(has_storage_agent("", AGENT("fence_scsi")));
 }
 

@@ -17,8 +17,8 @@ static size_t fill(const char *head, const char *what, size_t size, const char *
 	size_t used = (size_t)snprintf(big, sizeof(big), "%s", head), step = strlen(what);
 
 	for (; used + step + strlen(tail) <= size; used += step)
-		memcpy(big + used, what, step);
-	memcpy(big + used, tail, strlen(tail));
+		(void)snprintf(big + used, sizeof(big) - used, "%s", what);
+	(void)snprintf(big + used, sizeof(big) - used, "%s", tail);
 	return used + strlen(tail);
 }
 

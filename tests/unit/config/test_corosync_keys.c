@@ -7,6 +7,7 @@
  */
 
 #include "clusterconf_fixture.h"
+#include "core/params/setting_table.h"
 
 /*
  * The corosync.conf under test, as lines of the form "KEY: VALUE". A full dotted key outside all
@@ -62,7 +63,8 @@ static void assert_same_config(const char *name)
 		xml.heuristic[i].line = 0;
 	memset(xml.notice, 0, sizeof(xml.notice));
 	memset(config.notice, 0, sizeof(xml.notice));
-	if (memcmp(&xml, &config, sizeof(xml)) != 0)
+	/* Both were zeroed before they were filled in, so their padding is equal too. */
+	if (memcmp(&xml, &config, sizeof(xml)) != 0) // NOLINT
 		fail_msg("%s: the two configurations differ", name);
 }
 
@@ -95,6 +97,7 @@ static const struct row {
 	{ "quorumd", "fence", { "auto", "pacemaker", "none" }, { "maybe", "often" } },
 	{ "quorumd", "watchdog", { "/dev/watchdog" }, { "watchdog", "" } },
 	{ "quorumd", "wait_for_last", { "0", "1" }, { "2", "maybe" } },
+	{ "quorumd", "death_proofs", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "outage_mode", { "0", "1" }, { "2", "maybe" } },
 	{ "quorumd", "startup_fence_delay", { "0", "never" }, { "3601s", "always" } },
 	{ "quorumd", "fence_delay", { "1s", "5000ms" }, { "999ms", "never" } },
@@ -275,10 +278,10 @@ TEST(obsolete_cman_attributes_are_unknown_keys)
 		(void)snprintf(key, sizeof(key), "quorum.device.qdisk.%s", name);
 		assert_key_rejected(key, "1", "there is no such key, so remove it");
 		lacks(allowed_of(error), name);
-		assert_false(clusterconf_is_disk_setting(name));
+		assert_false(setting_is_disk_key(name));
 	}
 	has(allowed_of(error), " watchdog");
-	assert_true(clusterconf_is_disk_setting("io_timeout"));
+	assert_true(setting_is_disk_key("io_timeout"));
 }
 
 TEST(time_without_unit_is_rejected)

@@ -10,7 +10,8 @@
 static void assert_allowed(struct pattern *allowed, const char *name)
 {
 	if (!pattern_matches(allowed, name))
-		fail_msg("a report would hide %s; add it to qdiskd/tools/redact/allowed.c", name);
+		fail_msg("a report would hide %s; mark it as PUBLIC in the table of settings",
+			 name);
 }
 
 /* The key of corosync.conf is the name between `prefix` and `suffix`. Both are NULL if there is no key. */
@@ -18,7 +19,7 @@ static void assert_settings_allowed(const char *element, const char *prefix, con
 {
 	char key[128];
 
-	for_each_rule (r, element) {
+	for_each_setting (r, element) {
 		/* A command may contain a password. */
 		if (r->kind == AS_UNUSED || strcmp(r->name, "program") == 0)
 			continue;

@@ -26,6 +26,7 @@ static const struct {
 	WRONG(min_score, BIG, "min_score"),
 	WRONG(reboot, BIG, "reboot"),
 	WRONG(wait_for_last, BIG, "wait_for_last"),
+	WRONG(death_proofs, BIG, "death_proofs"),
 	WRONG(self_fence_on_timeout, BIG, "io_timeout"),
 	WRONG(fence, BIG, "fence"),
 	WRONG(fence, UNSET, "fence"),

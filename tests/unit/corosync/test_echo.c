@@ -111,7 +111,6 @@ TEST(cast_in_flight_is_stale_in_the_next_membership, connected)
 	polled(ring_8, true, NOW);
 	cs_echo_new_membership(&p);
 	assert_true(p.stale_cast);
-	assert_false(p.stale_late);
 	cs_echo_new_membership(&p); /* it is still stale after another membership change */
 	assert_true(p.stale_cast);
 	cs_echo_synced(&p);
@@ -132,30 +131,49 @@ TEST(every_new_membership_needs_its_own_echo, casting)
 	polled(ring_12, true, NOW + 20);
 	cs_echo_synced(&p);
 	(void)cs_echo_returned(&p, p.sent);
-	assert_false(request_vote(ring_12, true, false, NOW + 30));
-	assert_true(echo());
+	assert_false(p.repoll);
+	assert_true(p.stale);
+	(void)echo();
 	assert_true(p.repoll);
 }
 
-/*
- * A message from the old membership may have undone the cast. Repeating the cast may therefore send
- * a new message, and it is not yet known that the membership delivers messages.
- */
-TEST(repeated_cast_waits_for_the_first_echo_of_a_new_membership, casting)
+/* The vote has been cast in the sync phase of ring ID 12, and the first echo is on its way. */
+static void awaiting_first_echo(void)
 {
+	casting();
 	cs_echo_new_membership(&p);
-	assert_true(request_vote(ring_12, true, /* heard */ true, NOW + 20));
 	polled(ring_12, true, NOW + 20);
 	cs_echo_synced(&p);
-	assert_false(request_vote(ring_12, true, false, NOW + 30));
-	assert_false(cs_echo_keep_alive(&p, DEVICE_TIMEOUT_MS,
-					NOW + 30)); /* a cast that may count is not withdrawn */
-	assert_true(echo());
+	cs_echo_sent(&p);
 }
 
-CASE(possibly_undone_cast_waits_if_it_was_not_repeated_in_time, casting, cs_echo_new_membership(&p),
-     polled(ring_12, true, NOW + 20), cs_echo_synced(&p), (void)echo(), assert_true(p.repoll),
-     assert_false(request_vote(ring_12, true, false, NOW + 400)))
+CASE(renewal_does_not_wait_for_the_first_echo_of_a_membership, awaiting_first_echo,
+     assert_true(request_vote(ring_12, true, false, NOW + 30)))
+CASE(expired_cast_waits_for_the_first_echo_of_a_membership, awaiting_first_echo,
+     assert_false(request_vote(ring_12, true, false, NOW + 20 + DEVICE_TIMEOUT_MS)))
+CASE(renewal_requests_no_second_echo_while_one_is_in_flight, awaiting_first_echo,
+     polled(ring_12, true, NOW + 30), assert_false(p.want))
+
+/* A message from the old membership may have undone the cast, so the renewal may send a new one. */
+TEST(renewal_before_the_first_echo_is_in_flight_until_a_later_echo, awaiting_first_echo)
+{
+	polled(ring_12, true, NOW + 30);
+	(void)cs_echo_returned(&p, p.sent);
+	assert_true(cs_echo_cast_in_flight(&p));
+	assert_false(cs_echo_settled(&p));
+	(void)echo();
+	assert_false(cs_echo_cast_in_flight(&p));
+}
+
+TEST(slow_renewal_before_the_first_echo_is_not_late, awaiting_first_echo)
+{
+	const struct cs_vote v = vote(ring_12, true);
+
+	cs_echo_polled(&p, &v, true, /* accepted */ true, DEVICE_TIMEOUT_MS, NOW + 30, NOW + 530);
+	assert_false(p.late_in_flight);
+	cs_echo_new_membership(&p);
+	assert_true(p.stale_cast);
+}
 
 /*
  * While a cast waits, a withdrawal keeps the quorum device alive. Its message could be delivered
@@ -191,15 +209,16 @@ TEST(cast_is_repeated_after_a_stale_withdrawal, casting)
 	assert_true(cs_echo_vote_in_flight(&p)); /* the repeated cast may send a message */
 }
 
-TEST(cast_that_corosync_processed_late_is_marked_stale_and_late, casting)
+TEST(cast_that_corosync_processed_late_is_late_and_then_stale, casting)
 {
 	const struct cs_vote v = vote(ring_8, true);
 
 	cs_echo_polled(&p, &v, true, true, DEVICE_TIMEOUT_MS, NOW + 10,
 		       NOW + 10 + DEVICE_TIMEOUT_MS);
+	assert_true(p.late_in_flight);
 	cs_echo_new_membership(&p);
 	assert_true(p.stale_cast);
-	assert_true(p.stale_late);
+	assert_false(p.late_in_flight);
 }
 
 /* device_timeout has been increased since the vote was cast. */

@@ -241,3 +241,64 @@ TEST(liveness_msg_with_random_bytes_is_handled_safely, three)
 		assert_int_equal(disk_failures_seen_by(1) & ~(qd_mask)2, 0);
 	}
 }
+
+/* ---- Consent ---- */
+
+static struct qd_corosync seen_by(uint32_t id)
+{
+	struct qd_corosync cs = { .members = 7 };
+
+	liveness_msg_export(&node[id], 0, &cs);
+	return cs;
+}
+
+static void reports(uint32_t id, enum qd_readiness readiness, uint64_t now_ms)
+{
+	const struct qd_liveness_msg msg = { .disk_failed = true,
+					     .readiness = readiness,
+					     .ring = ring_8 };
+
+	broadcast(id, &msg, now_ms);
+}
+
+static void consents(uint32_t id, qd_mask acked)
+{
+	const struct qd_liveness_msg msg = { .consents = qd_bit(2),
+					     .acked = acked,
+					     .ring = ring_8 };
+
+	broadcast(id, &msg, NOW + 500);
+}
+
+static void node_2_asks(void)
+{
+	three();
+	reports(2, QD_READINESS_ASKS, NOW);
+}
+
+static void ring_changes(void)
+{
+	for (uint32_t id = 1; id <= NODES; id++)
+		liveness_msg_new_membership(&node[id], ring_12);
+}
+
+CASE(readiness_reaches_the_peers, node_2_asks, reports(3, QD_READINESS_READY, NOW),
+     is(seen_by(1).asking, 2), is(seen_by(1).unready, 2), is(seen_by(1).ready, 4))
+CASE(consent_needs_every_member_and_dates_from_the_oldest_request, node_2_asks, consents(1, 0),
+     is(seen_by(2).consent.nodes, 0), reports(2, QD_READINESS_ASKS, NOW + 50), consents(3, 0),
+     is(seen_by(2).consent.nodes, 7), is(seen_by(2).consent.asked_ms, NOW))
+CASE(consent_names_a_request_with_a_large_number, three, node[2].number = UINT64_C(3) << 61,
+     reports(2, QD_READINESS_ASKS, NOW), consents(1, 0), consents(3, 0),
+     is(seen_by(2).consent.asked_ms, NOW))
+CASE(consent_is_no_liveness_ack, node_2_asks, consents(1, 0), is(node[2].liveness_acked_ms, 0),
+     consents(1, qd_bit(2)), is(node[2].liveness_acked_ms, NOW))
+CASE(liveness_ack_is_no_consent, node_2_asks, consents(1, 0), acknowledge(3, 2, NOW),
+     is(seen_by(2).consent.nodes, 0))
+CASE(only_a_request_gets_consent, three, reports(2, QD_READINESS_UNREADY, NOW), consents(1, 0),
+     is(size, SHORT))
+CASE(request_is_not_sent_in_another_membership, three, ring_changes(),
+     reports(2, QD_READINESS_ASKS, NOW), is(seen_by(1).asking, 0), is(seen_by(1).unready, 2))
+CASE(consent_is_not_sent_in_another_membership, three, ring_changes(),
+     broadcast(2, &(struct qd_liveness_msg){ .readiness = QD_READINESS_ASKS, .ring = ring_12 },
+	       NOW),
+     consents(1, 0), is(size, SHORT))

@@ -73,33 +73,6 @@ cs_error_t corosync_cfg_finalize(corosync_cfg_handle_t cfg_handle)
 	return CS_OK;
 }
 
-int cs_cmap_read(struct cs_cmap *cmap, struct qd_cs_config *ret_config, char *error, size_t size)
-{
-	(void)error, (void)size;
-	assert_false(locked);
-	cmap->changed = false;
-	ret_config->token_ms = 5000;
-	return 0;
-}
-
-/* The other functions of cmap.c only satisfy the linker. */
-int cs_cmap_open(struct cs_cmap *cmap, struct cs_call *call, char *error, size_t size)
-{
-	(void)cmap, (void)call, (void)error, (void)size;
-	return 0;
-}
-
-int cs_cmap_dispatch(struct cs_cmap *cmap)
-{
-	(void)cmap;
-	return 0;
-}
-
-void cs_cmap_close(struct cs_cmap *cmap)
-{
-	(void)cmap;
-}
-
 /* ---- The thread ---- */
 
 /* This program has one thread, so these two only check that the lock is used in pairs. */
@@ -143,8 +116,8 @@ static void pass(void)
 static void setup(void)
 {
 	memset(&cs, 0, sizeof(cs));
-	cs.event_fd = cs.wakeup_fd = cs.pid_fd = -1;
-	cs.votequorum = cs.cpg = 1;
+	cs.event_fd = cs.wakeup_fd = cs.side_wakeup_fd = cs.pid_fd = -1;
+	cs.votequorum = cs.cpg = cs.connection = 1;
 	cs.cpg_joined = cs.now.connected = cs.now.registered = true;
 	cs.interval_ms = 3600000; /* no message becomes due by itself during a test */
 	liveness_msg_new_membership(&cs.liveness_msg,
@@ -216,16 +189,49 @@ CASE(report_of_a_working_disk_is_not_repeated, setup, disk_report(false), livene
 CASE(liveness_message_waits_for_the_end_of_the_sync_phase, setup, cs.now.syncing = true,
      disk_report(true), is(sent, 0), cs.now.syncing = false, pass(), is(sent, 1))
 
+/* ---- Test messages ---- */
+
+static void idle_pair(void)
+{
+	setup();
+	cs.now.members = qd_bit(1) | qd_bit(2);
+	cs.token_moves_until_ms = UINT64_MAX;
+}
+
+static void token_stops(void)
+{
+	cs.token_moves_until_ms = clock_now_ms();
+	pass();
+}
+
+CASE(no_test_message_is_sent_while_tokens_arrive, idle_pair, pass(), is(sent, 0))
+CASE(one_test_message_is_sent_when_the_token_stands_still, idle_pair, token_stops(), pass(),
+     is(sent, 1), assert_true(cs.now.test_sent_ms))
+CASE(test_message_is_sent_on_request_although_tokens_arrive, idle_pair, cs_traffic_test(&cs, true),
+     pass(), is(sent, 1))
+
 /* ---- The configuration ---- */
 
-TEST(changed_configuration_is_published_under_the_lock, setup)
+/* Corosync does not answer the query of the votes that follows, which does not matter. */
+static void config_arrives(uint64_t connection)
+{
+	cs.config.token_ms = 5000;
+	cs.mailbox.side = (struct cs_side_report){ .connection = connection, .config_read = true };
+	pass();
+}
+
+static uint64_t config_changes(void)
 {
 	struct cs_updates updates;
 
-	/* Corosync does not answer the query of the votes that follows, which does not matter. */
-	cs.cmap.changed = true;
-	pass();
 	cs_updates(&cs, &updates);
-	is(updates.config_changes, 1);
-	is(cs.config.token_ms, 5000);
+	return updates.config_changes;
 }
+
+CASE(configuration_from_the_side_thread_is_announced, setup, config_arrives(1),
+     is(config_changes(), 1), is(cs.local_config.token_ms, 5000))
+CASE(configuration_of_an_earlier_connection_is_ignored, setup, cs.connection = 2,
+     cs.config_awaited = true, config_arrives(1), is(config_changes(), 0),
+     assert_true(cs.config_awaited))
+CASE(message_waits_for_the_report_of_the_side_thread, setup, cs.config_awaited = true,
+     disk_report(true), is(sent, 0), cs.mailbox.side.connection = 1, pass(), is(sent, 1))

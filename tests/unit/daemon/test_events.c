@@ -54,6 +54,8 @@ TEST(heartbeat_age_is_recorded_only_for_a_dead_node)
 {
 	is(detail_of(QD_LOGMSG_NODE_DEAD, 3900, 0).age_ms, 3900);
 	is(detail_of(QD_LOGMSG_PATH_TIMEOUT, 150000, 0).age_ms, 150000);
+	is(detail_of(QD_LOGMSG_STORAGE_TIMEOUT, 20000, 0).age_ms, 20000);
+	is(detail_of(QD_LOGMSG_STORAGE_TIMEOUT, 20000, 0).reason, QD_DEAD_STORAGE_LOST);
 	is(detail_of(QD_LOGMSG_NODE_DEAD, UINT64_MAX, 0).age_ms, UINT32_MAX);
 	is(detail_of(QD_LOGMSG_NODE_TIMED_OUT, 9, 8).age_ms, 0);
 }

@@ -37,6 +37,14 @@ static void helper_answers(const char *result)
 	helper->done(helper->arg, result ? FENCE_SUCCEEDED : FENCE_FAILED, clock_ms);
 }
 
+static void only_own_devices_are_due(void)
+{
+	next_task_is(FENCE_TASK_TRUST_REVIEW);
+	is(d.fence_trust.node, 1);
+	helper_answers("0 0 def bmc1");
+	next_task_is("");
+}
+
 static void trusted(void)
 {
 	memset(&d, 0, sizeof(d));
@@ -44,8 +52,8 @@ static void trusted(void)
 	d.params.nodes = d.engine.state.params.nodes = 3;
 	d.fence_monitor.resets = 1;
 	next_task_is(FENCE_TASK_TRUST_REVIEW);
-	helper_answers("1 0 bmc2");
-	next_task_is("");
+	helper_answers("1 0 abc bmc2");
+	only_own_devices_are_due();
 }
 
 static void recorded(void)
@@ -53,7 +61,7 @@ static void recorded(void)
 	trusted();
 	d.engine.state.distrusted = N2;
 	next_task_is(FENCE_TASK_TRUST_REVOKE);
-	helper_answers("1 1 bmc2");
+	helper_answers("1 1 abc bmc2");
 	next_task_is("");
 }
 
@@ -64,14 +72,16 @@ static void cib_changes(void)
 	next_task_is(FENCE_TASK_TRUST_REVIEW);
 }
 
-CASE(changed_device_is_trusted, recorded, cib_changes(), helper_answers("1 0 bmc2"),
-     is(d.engine.state.distrusted, 0), next_task_is(""))
+CASE(digests_of_all_nodes_are_known, trusted, is(d.fence_trust.examined, 3),
+     is(d.fence_trust.digest[0], 0xdef), is(d.fence_trust.digest[1], 0xabc))
+CASE(changed_device_is_trusted, recorded, cib_changes(), helper_answers("1 0 abc bmc2"),
+     is(d.engine.state.distrusted, 0), only_own_devices_are_due())
 CASE(record_that_applies_again_brings_the_distrust_back, trusted, cib_changes(),
-     helper_answers("1 1 bmc2"), is(d.engine.state.distrusted, N2), next_task_is(""))
+     helper_answers("1 1 abc bmc2"), is(d.engine.state.distrusted, N2), only_own_devices_are_due())
 CASE(real_fencing_removes_the_record, recorded, d.engine.state.distrusted = 0,
      next_task_is(FENCE_TASK_TRUST_RESTORE))
 CASE(false_success_during_a_review_is_not_lost, trusted, cib_changes(),
-     d.engine.state.distrusted = N2, helper_answers("1 0 bmc2"),
+     d.engine.state.distrusted = N2, helper_answers("1 0 abc bmc2"),
      next_task_is(FENCE_TASK_TRUST_REVOKE))
 CASE(record_that_cannot_be_written_is_retried_later, trusted, d.engine.state.distrusted = N2,
      next_task_is(FENCE_TASK_TRUST_REVOKE), helper_answers(NULL), next_task_is(""),

@@ -1,141 +1,13 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of how qdiskd/daemon/monitor_cluster.c logs problems, and what it exchanges with peers. */
-#include <errno.h>
-#include <stdio.h>
+/* Tests of what qdiskd/daemon/monitor_cluster.c exchanges with the peers. */
 #include <string.h>
-#include <syslog.h>
 
 #include "../test.h"
 
+#include "core/params/setting_table.h"
 #include "daemon/daemon.h"
 
 static struct daemon d;
-static uint64_t now_s;
-static char events[4096]; /* such as "would-start/1 "; the name is "-" for a plain message */
-static char last_text[1024];
-static int last_level;
-
-void event_emit(struct daemon *daemon, int level, const char *event, uint32_t node,
-		const char *text)
-{
-	(void)daemon;
-	qd_text_add(events, sizeof(events), "%s/%u ", event ? event : "-", node);
-	(void)snprintf(last_text, sizeof(last_text), "%s", text);
-	last_level = level;
-}
-
-/* Run one cycle per second, and assert that these cycles report exactly the expected events. */
-static void expect(unsigned seconds, const char *expected)
-{
-	events[0] = '\0';
-	for (unsigned i = 0; i < seconds; i++)
-		problems_log(&d, 1000 * ++now_s);
-	assert_string_equal(events, expected);
-}
-
-/* Node 1 of a healthy cluster of three. */
-static void setup(void)
-{
-	memset(&d, 0, sizeof(d));
-	d.snapshot.node_id = 1;
-	d.snapshot.node_count = 3;
-	d.snapshot.corosync.members = 7;
-	for (uint32_t i = 0; i < 3; i++)
-		d.snapshot.node[i] = (struct status_node){ .id = i + 1, .up = true };
-	expect(100, "");
-}
-
-TEST(problem_is_logged_once_with_the_text_and_remedy_of_the_status, setup)
-{
-	strcpy(d.snapshot.startup_problem, "no disk");
-	expect(7200, "would-not-start/1 ");
-	assert_string_equal(last_text,
-			    "qdiskd would not start again on this node: no disk; remedy: "
-			    "fix this before you restart qdiskd or reboot this node");
-	is(last_level, LOG_WARNING);
-	d.snapshot.startup_problem[0] = '\0';
-	expect(5, "would-start/1 ");
-	assert_string_equal(last_text, "problem no longer reported: qdiskd would not start again "
-				       "on this node: no disk");
-}
-
-TEST(problem_is_logged_again_if_its_text_changes, setup)
-{
-	d.snapshot.storage.state = STATUS_STORAGE_UNKNOWN;
-	expect(5, "fence-device-down/1 ");
-	d.snapshot.storage.state = STATUS_STORAGE_CUT_OFF;
-	expect(5, "fence-device-down/1 ");
-	is(last_level, LOG_ERR);
-}
-
-TEST(problems_of_two_nodes_begin_and_end_separately, setup)
-{
-	strcpy(d.snapshot.node[1].device, "login denied");
-	strcpy(d.snapshot.node[2].device, "login denied");
-	expect(5, "fence-device-down/2 fence-device-down/3 ");
-	d.snapshot.node[1].device[0] = '\0';
-	expect(5, "fence-device-up/2 ");
-	d.snapshot.node[2].device[0] = '\0';
-	expect(5, "fence-device-up/3 ");
-}
-
-TEST(freeze_with_three_nodes_is_logged, setup)
-{
-	d.snapshot.pacemaker.cluster.freezes = true;
-	expect(5, "-/1 ");
-	has(last_text, "freeze with more than two nodes");
-}
-
-TEST(problem_that_ends_within_its_delay_is_not_logged, setup)
-{
-	for (int i = 0; i < 2; i++) {
-		d.snapshot.node[1].up = false;
-		expect(30, "");
-		d.snapshot.node[1].up = true;
-		expect(1, "");
-	}
-	d.snapshot.node[1].up = false;
-	expect(31, "-/2 ");
-}
-
-TEST(problem_with_a_delay_is_repeated_once_an_hour, setup)
-{
-	d.snapshot.failing = (struct status_failing){ .error = EIO, .since_ms = 1000 * now_s };
-	expect(60, "");
-	expect(3600, "-/1 ");
-	expect(1, "-/1 ");
-}
-
-TEST(maintenance_window_neither_hides_nor_ends_a_problem, setup)
-{
-	d.snapshot.suspension = STATUS_SUSPENDED_MAINTENANCE;
-	expect(5, "fencing-suspended/1 ");
-	d.snapshot.maintenance_s = 600;
-	strcpy(d.snapshot.paths.text, "one path is down");
-	expect(5, "-/1 ");
-	d.snapshot.suspension = STATUS_NOT_SUSPENDED;
-	expect(5, "fencing-resumed/1 ");
-}
-
-TEST(all_problems_of_the_largest_cluster_are_tracked, setup)
-{
-	d.snapshot.node_count = QD_NODE_MAX;
-	d.snapshot.corosync.members = UINT64_MAX;
-	for (uint32_t i = 0; i < QD_NODE_MAX; i++)
-		d.snapshot.node[i] = (struct status_node){ .id = i + 1, .device = "login denied" };
-	problems_log(&d, 1000 * now_s);
-	is(d.cluster_monitor.count, 2 * QD_NODE_MAX);
-}
-
-TEST(timeout_is_logged_once_as_an_error, setup)
-{
-	d.snapshot.node[1].timeout = STATUS_TIMEOUT_PATH;
-	expect(100, "-/2 ");
-	is(last_level, LOG_ERR);
-}
-
-/* ---- What the daemons exchange ---- */
-
 static struct cs_values sent, received[QD_NODE_MAX];
 
 void cs_values(struct cs *cs, uint32_t node_id, const struct cs_values *local,
@@ -148,7 +20,7 @@ void cs_values(struct cs *cs, uint32_t node_id, const struct cs_values *local,
 
 static void connected(void)
 {
-	setup();
+	memset(&d, 0, sizeof(d));
 	memset(received, 0, sizeof(received));
 	d.params.node_id = 1;
 	d.params.nodes = d.cs_state.members = 7;
@@ -167,6 +39,18 @@ TEST(reason_of_a_window_is_learned_passed_on_and_forgotten_with_its_order, conne
 	d.engine.state.maintenance.order = 5;
 	values_check(&d);
 	assert_string_equal(d.snapshot.maintenance_reason, "");
+}
+
+TEST(state_of_the_storage_is_exchanged_where_old_daemons_send_0, connected)
+{
+	is(offsetof(struct cs_values, storage), 31 * sizeof(uint32_t));
+	is(sizeof(struct cs_values), 212);
+	d.storage_monitor.state = QD_STORAGE_HANGS;
+	received[1] = (struct cs_values){ .value = { 1 }, .storage = QD_STORAGE_FAILS };
+	received[2] = (struct cs_values){ .value = { 1 }, .storage = QD_STORAGE_FAILS + 1 };
+	values_check(&d);
+	is(d.cluster_monitor.announced.storage_lost, 3);
+	is(d.cluster_monitor.announced.storage_fails, 2);
 }
 
 /* Node 2 has sent these parameters, and node 1 has its own again. */
@@ -201,6 +85,35 @@ TEST(longest_race_timings_are_found_and_differences_reported, connected)
 	is(announced->longest.interval_ms, 500);
 	is(announced->longest.heartbeat_timeout_ms, 4500);
 	assert_non_null(strstr(d.snapshot.differs, "; fence_delay 0 here, 30000 on node"));
+}
+
+/* Daemons of other versions rely on these positions. */
+TEST(values_keep_their_positions_in_the_message, connected)
+{
+	char names[512] = "";
+
+	for (unsigned position = 0; position < sizeof(sent.value) / sizeof(sent.value[0]);
+	     position++) {
+		for_each_setting (r, NULL) {
+			if (r->must_agree && r->position == position)
+				qd_text_add(names, sizeof(names), "%u %s ", position, r->name);
+		}
+	}
+	assert_string_equal(
+		names,
+		"0 token 1 votes 2 expected_votes 3 interval 4 tko 5 tko_up 6 upgrade_wait "
+		"7 master_wait 8 path_timeout 9 timeout 10 sync_timeout 11 min_score "
+		"12 heuristics 13 master_wins 14 reboot 15 allow_kill 16 outage_mode 17 fencing "
+		"18 wait_for_last 19 startup_fence_delay 20 fence_delay 21 post_fail_delay "
+		"22 consensus ");
+}
+
+TEST(path_timeout_without_a_limit_is_compared_too, connected)
+{
+	d.params.path_timeout_ms = UINT64_MAX;
+	peer_announces((struct qd_params){ .path_timeout_ms = 150000, .reboot = true });
+	assert_string_equal(d.snapshot.differs, "path_timeout never here, 150000 on node 2; "
+						"reboot 0 here, 1 on node 2");
 }
 
 TEST(daemon_that_sends_only_twenty_values_is_old, connected)

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "daemon_fixture.h"
+#include "daemon/fencing_input.h"
 
 static struct survey pacemaker; /* what the helper finds */
 static bool helper_crashes;
@@ -19,6 +20,13 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 {
 	(void)runner, (void)task, (void)now_ms;
 	assert_string_equal(name, FENCE_TASK_SURVEY);
+	helper->running = true;
+	return 0;
+}
+
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+{
+	(void)runner, (void)now_ms;
 	helper->running = true;
 	return 0;
 }
@@ -39,6 +47,12 @@ int inotify_add_watch(int fd, const char *path, uint32_t mask)
 	return (int)syscall(SYS_inotify_add_watch, fd, work_dir, mask);
 }
 
+static void tick(void)
+{
+	pacemaker_watch_tick(&d);
+	fencing_input_update(&d);
+}
+
 /* Let time pass, with one tick per second. Return the number of surveys. */
 static unsigned pass(unsigned seconds)
 {
@@ -48,7 +62,7 @@ static unsigned pass(unsigned seconds)
 
 	while (seconds--) {
 		clock_ms += 1000;
-		pacemaker_watch_tick(&d);
+		tick();
 		if (!helper->running)
 			continue;
 		surveys++;
@@ -83,6 +97,16 @@ static void idle(void)
 
 CASE(idle_cluster_is_surveyed_twice_a_minute, idle, is(pass(600), 20))
 
+TEST(stopping_daemon_does_not_claim_a_pacemaker_whose_fencer_has_gone, idle)
+{
+	d.engine.state.stop.wanted = true;
+	tick();
+	assert_true(d.engine.fencing.pacemaker_may_run);
+	pacemaker_watch_refresh(&d.pacemaker, clock_ms);
+	tick();
+	assert_false(d.engine.fencing.pacemaker_may_run);
+}
+
 TEST(startup_wait_follows_the_stored_cib_even_with_fence_none, setup)
 {
 	is(d.engine.fencing.startup, QD_STARTUP_NOTHING_FENCES);
@@ -114,10 +138,22 @@ TEST(fence_methods_cause_the_startup_wait_without_pacemaker, setup)
 	is(d.engine.fencing.startup, QD_STARTUP_FENCES);
 }
 
-CASE(confirmation_is_forgotten_if_pacemaker_shows_the_node_as_unclean, setup,
-     d.pacemaker.confirmed = qd_bit(2) | qd_bit(3),
-     pacemaker.cluster.nodes.unclean = qd_bit(2) | qd_bit(4), (void)pass(60),
-     is(d.engine.fencing.forgotten, qd_bit(2)))
+TEST(means_follow_the_configuration_and_the_survey, setup)
+{
+	const struct qd_fence_means *means = &d.engine.fencing.means;
+
+	d.config.node_count = d.config.node[0].method_count = 1;
+	d.config.node[0].node_id = 2;
+	pacemaker.cluster.nodes.unclean = qd_bit(3);
+	(void)pass(60);
+	is(means->no_methods, d.params.nodes & ~qd_bit(2));
+	is(means->unclean, qd_bit(3));
+	assert_true(means->asks_pacemaker && means->current && means->needs_quorum);
+	d.config.fence = QD_FENCE_AGENTS;
+	pacemaker.cluster.ignores_quorum = true;
+	(void)pass(60);
+	assert_false(means->asks_pacemaker || means->needs_quorum);
+}
 
 TEST(pacemaker_counts_as_starting_while_it_runs_without_an_online_node, setup)
 {
@@ -260,11 +296,11 @@ TEST(status_does_not_use_a_survey_from_before_a_membership_change, idle)
 	char text[256];
 
 	cib_changes();
-	pacemaker_watch_tick(&d);
+	tick();
 	is(state_in_status(), SURVEY_RUNNING);
 	d.cs_state.members = 1;
 	is(state_in_status(), SURVEY_PENDING);
-	pacemaker_watch_tick(&d);
+	tick();
 	is(d.engine.fencing.pacemaker, QD_PACEMAKER_FENCES);
 
 	/* The survey that was running at the change ends. */
@@ -345,3 +381,75 @@ TEST(engine_learns_what_limits_outage_mode, setup)
 	(void)fencer_with((struct survey){ .state = SURVEY_RUNNING });
 	assert_false(d.engine.fencing.may_leave_running);
 }
+
+TEST(engine_learns_which_nodes_accept_no_service, setup)
+{
+	struct survey survey = { .state = SURVEY_RUNNING,
+				 .cluster = { .nodes = { .online = 7, .standby = 2 },
+					      .unmanaged = 4 } };
+
+	(void)fencer_with(survey);
+	is(~d.engine.fencing.no_hosts, 1);
+	survey.state = SURVEY_STOPPED;
+	(void)fencer_with(survey);
+	is(d.engine.fencing.no_hosts, 1);
+	survey.state = SURVEY_UNCLEAR;
+	(void)fencer_with(survey);
+	is(d.engine.fencing.no_hosts, 0);
+}
+
+/* ---- The fencer ---- */
+
+static struct qd_fencer_event heard;
+
+static void on_event(struct daemon *daemon, const struct qd_fencer_event *event)
+{
+	(void)daemon;
+	heard = *event;
+}
+
+static bool listener_runs(void)
+{
+	pacemaker_watch_listen(&d, on_event);
+	return d.pacemaker.listener.running;
+}
+
+static void listener_says(enum fence_msg kind, const char *text)
+{
+	assert_true(listener_runs());
+	d.pacemaker.listener.on_message(&d, kind, text);
+}
+
+static void listener_ends(void)
+{
+	d.pacemaker.listener.running = false;
+	d.pacemaker.listener.done(&d, FENCE_FAILED, clock_ms);
+}
+
+TEST(events_about_peers_are_passed_on_whole, setup)
+{
+	listener_says(FENCE_MSG_RESULT, "s 2 o 10 20 1 3 controld.7 pdu");
+	listener_says(FENCE_MSG_RESULT, "f 1 r 0 0 0 0 - -");
+	listener_says(FENCE_MSG_RESULT, "f 65 r 0 0 0 0 - -");
+	listener_says(FENCE_MSG_RESULT, "f 2 r 0");
+	is(heard.result, QD_OP_SUCCEEDED), is(heard.action, QD_OP_OFF), is(heard.target, 2);
+	is(heard.began_after_ms, 10), is(heard.ended_after_ms, 20), is(heard.heard_ms, clock_ms);
+	is(heard.origin, 1), is(heard.executor, 3);
+	has(heard.client, "controld.7"), has(heard.device, "pdu");
+}
+
+TEST(nothing_is_known_of_a_fencer_that_has_gone, setup)
+{
+	listener_says(FENCE_MSG_SURVEY, "2 900");
+	is(d.pacemaker.fencer.pending, 2), is(d.pacemaker.fencer.read_ms, 900);
+	listener_ends();
+	is(d.pacemaker.fencer.listening_ms | d.pacemaker.fencer.read_ms, 0);
+	assert_true(d.pacemaker.superseded);
+}
+
+CASE(listener_is_replaced_at_once_only_if_it_has_worked, setup,
+     listener_says(FENCE_MSG_SURVEY, "0 900"), listener_ends(), assert_true(listener_runs()),
+     listener_ends(), assert_false(listener_runs()), clock_ms += 10000,
+     assert_true(listener_runs()))
+CASE(no_listener_runs_without_pacemaker, setup, d.pacemaker.survey.state = SURVEY_ABSENT,
+     assert_false(listener_runs()))

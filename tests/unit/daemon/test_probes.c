@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests of when daemon/probe.c starts and cancels probes. The clock and the helper are stubs. */
+/* The prober's rules that the simulator's scenarios do not check, through daemon/probe_helpers.c. The
+ * clock and the helper are stubs. */
 #include <stdio.h>
 #include <string.h>
 
@@ -31,9 +32,14 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	network_probes += strcmp(name, FENCE_TASK_PROBE_NETWORK) == 0;
 	logins += strcmp(name, FENCE_TASK_PROBE_DEVICE) == 0;
 	race_logins += strcmp(name, FENCE_TASK_PROBE_RACE) == 0;
-	history_reads += strcmp(name, FENCE_TASK_PROBE_HISTORY) == 0;
 	helper->running = true;
 	return 0;
+}
+
+void pacemaker_watch_ask(struct daemon *daemon)
+{
+	(void)daemon;
+	history_reads++;
 }
 
 void fence_monitor_stop(struct daemon *daemon)
@@ -46,12 +52,23 @@ bool fence_monitor_cannot_fence(const struct fence_monitor *r, uint32_t id)
 	return !qd_has(r->degraded, id);
 }
 
+#define process(kind)	  (&d.probes.helper[kind].process)
+#define runs(kind)	  (process(kind)->running)
+#define finds(kind, text) process(kind)->on_message(process(kind)->arg, FENCE_MSG_RESULT, text)
+
+static void ends(enum qd_probe_kind kind)
+{
+	if (runs(kind))
+		process(kind)->done(process(kind)->arg, FENCE_SUCCEEDED, clock_ms);
+	runs(kind) = false;
+}
+
 static void setup(void)
 {
 	memset(&d, 0, sizeof(d));
-	d.params.node_id = 1;
-	d.params.nodes = 7;
-	d.params.fencing = true;
+	d.params.node_id = d.engine.state.params.node_id = 1;
+	d.params.nodes = d.engine.state.params.nodes = 7;
+	d.engine.state.params.fencing = true;
 	clock_ms = 1000;
 	pings = network_probes = events = 0;
 	logins = race_logins = history_reads = 0;
@@ -77,12 +94,12 @@ static void partition_wins(void)
 TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 {
 	traffic_stalls();
-	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	finds(QD_PROBE_NETWORK, "65536 no carrier");
+	finds(QD_PROBE_DEVICE, "16384 answers");
 	is(d.engine.probe.id, 1);
 	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_CARRIER);
 	traffic_stalls();
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
+	finds(QD_PROBE_DEVICE, "0 does not answer");
 	is(d.engine.probe.id, 2);
 	is(d.engine.probe.results, 0);
 }
@@ -90,10 +107,10 @@ TEST(results_reach_the_engine_and_are_reset_by_the_next_stall, setup)
 TEST(failure_of_the_agent_replaces_the_reply_to_the_ping, setup)
 {
 	traffic_stalls();
-	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "16384 answers a ping");
+	finds(QD_PROBE_NETWORK, "65536 no carrier");
+	finds(QD_PROBE_DEVICE, "16384 answers a ping");
 	is(d.engine.probe.results, QD_EXT_CAN_FENCE | QD_EXT_NO_CARRIER);
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
+	finds(QD_PROBE_DEVICE, "0 does not answer");
 	is(d.engine.probe.results, QD_EXT_NO_CARRIER);
 }
 
@@ -101,13 +118,13 @@ TEST(logins_are_limited_while_the_network_is_unstable, setup)
 {
 	for (unsigned i = 0; i < 10; i++)
 		traffic_stalls();
-	is(logins, PROBE_LOGINS_MAX);
-	is(pings, 10 - PROBE_LOGINS_MAX);
+	is(logins, QD_PROBE_LOGINS_MAX);
+	is(pings, 10 - QD_PROBE_LOGINS_MAX);
 	is(d.engine.probe.results, 0);
-	assert_true(d.probes.network.running);
-	clock_ms += PROBE_LOGINS_PERIOD_MS;
+	assert_true(runs(QD_PROBE_NETWORK));
+	clock_ms += QD_PROBE_LOGINS_PERIOD_MS;
 	traffic_stalls();
-	is(logins, PROBE_LOGINS_MAX + 1);
+	is(logins, QD_PROBE_LOGINS_MAX + 1);
 }
 
 /* Return true if the node counts as able to fence after the probe has passed with this finding. */
@@ -115,8 +132,8 @@ static bool can_fence_after(const char *finding)
 {
 	char result[128];
 
-	(void)snprintf(result, sizeof(result), "%u %s", QD_EXT_CAN_FENCE, finding);
-	d.probes.device.on_message(&d, FENCE_MSG_RESULT, result);
+	(void)snprintf(result, sizeof(result), "%d %s", QD_EXT_CAN_FENCE, finding);
+	finds(QD_PROBE_DEVICE, result);
 	return d.engine.probe.results & QD_EXT_CAN_FENCE;
 }
 
@@ -124,7 +141,7 @@ TEST(only_a_successful_query_outweighs_a_failed_test, setup)
 {
 	d.fence_monitor.failures[1] = 1;
 	for (unsigned fencing = 0; fencing < 2; fencing++) {
-		d.params.fencing = fencing;
+		d.engine.state.params.fencing = fencing;
 		traffic_stalls();
 		is(logins, fencing + 1);
 		assert_false(can_fence_after(FENCE_PROBE_PING));
@@ -145,9 +162,9 @@ TEST(ping_counts_again_once_the_device_has_passed_a_test, setup)
 TEST(failed_test_stands_when_the_logins_are_used_up, setup)
 {
 	d.fence_monitor.failures[1] = 1;
-	for (unsigned i = 0; i <= PROBE_LOGINS_MAX; i++)
+	for (unsigned i = 0; i <= QD_PROBE_LOGINS_MAX; i++)
 		traffic_stalls();
-	is(logins, PROBE_LOGINS_MAX);
+	is(logins, QD_PROBE_LOGINS_MAX);
 	assert_false(can_fence_after(FENCE_PROBE_PING));
 }
 
@@ -162,110 +179,72 @@ TEST(ping_counts_if_only_a_backup_device_has_failed_its_test, setup)
 TEST(device_probe_is_cancelled_before_the_winner_fences, setup)
 {
 	traffic_stalls();
-	assert_true(d.probes.device.running);
+	assert_true(runs(QD_PROBE_DEVICE));
 	partition_wins();
-	assert_false(d.probes.device.running);
+	assert_false(runs(QD_PROBE_DEVICE));
 }
 
 static void pacemaker_must_fence(void)
 {
 	setup();
 	d.engine.state.cs.members = qd_bit(1);
-	d.pacemaker.survey.state = SURVEY_RUNNING;
+	d.pacemaker.survey = (struct survey){ .state = SURVEY_RUNNING,
+					      .operation_limit_ms = 40000,
+					      .shortest_timeout_ms = 20000 };
 	d.pacemaker.survey.cluster.nodes.unclean = qd_bit(2);
 	traffic_stalls();
 	partition_wins();
 }
 
-/* The running read of the history ends with this result, and the next one begins. */
-static void history_shows(const char *result)
+static void heard(enum qd_news_kind kind, uint32_t id, uint64_t took_ms)
 {
-	d.probes.history.helper.on_message(&d, FENCE_MSG_RESULT, result);
-	d.probes.history.helper.running = false;
+	const struct qd_fence_news news = {
+		.kind = kind,
+		.node = id,
+		.report = { .began_after_ms = clock_ms, .heard_ms = clock_ms + took_ms },
+	};
+
+	qd_hear_of_fencing(&d.engine.state, &news);
+	clock_ms += took_ms;
+	probes_tick(&d);
+}
+
+/* Return true if Pacemaker counts as idle when its fencer reports these pending operations. */
+static bool is_idle_with(qd_mask pending)
+{
+	d.pacemaker.fencer = (struct qd_fencer_view){ .pending = pending, .read_ms = clock_ms };
 	clock_ms += 1000;
 	probes_tick(&d);
+	return d.engine.probe.progress.idle_ms == clock_ms - 1000;
 }
 
-TEST(master_reads_the_fencing_history_while_another_partition_exists, pacemaker_must_fence)
-{
-	is(history_reads, 1);
-	is(d.engine.probe.progress.unfenced, qd_bit(2));
-	d.engine.state.partition = (struct qd_partition){ .probe_id = 1 };
-	probes_tick(&d);
-	assert_false(d.probes.history.helper.running);
-}
-
-TEST(pacemaker_counts_as_idle_from_the_start_of_the_read, pacemaker_must_fence)
-{
-	history_shows("0 40000 20000");
-	is(d.engine.probe.progress.idle_ms, 0);
-	is(d.engine.probe.progress.limit_ms, 40000);
-	assert_false(d.engine.probe.progress.has_failed);
-	d.fence_news.failed[1].heard_ms = clock_ms;
-	history_shows("1 40000 20000");
-	is(d.engine.probe.progress.idle_ms, 2000);
-	assert_true(d.engine.probe.progress.has_failed);
-}
-
-static void operation_fails_after(uint64_t ms)
-{
-	d.fence_news.failed[1] =
-		(struct news_item){ .began_after_ms = clock_ms, .heard_ms = clock_ms + ms };
-	clock_ms += ms;
-	history_shows("0 40000 20000");
-	history_shows("1 40000 20000");
-}
+CASE(master_asks_the_fencer_only_while_another_partition_exists, pacemaker_must_fence,
+     is(history_reads, 1), d.engine.state.partition.separated = 0, probes_tick(&d),
+     is(history_reads, 1))
 
 TEST(agent_may_outlast_an_operation_that_has_timed_out, pacemaker_must_fence)
 {
-	operation_fails_after(19000);
-	is(d.engine.probe.progress.idle_ms, clock_ms - 1000);
-	operation_fails_after(20000);
-	for (unsigned s = 1; s < 40; s++) {
-		is(d.engine.probe.progress.idle_ms, 0);
-		history_shows("1 40000 20000");
-	}
-	is(d.engine.probe.progress.idle_ms, clock_ms - 1000);
+	heard(QD_NEWS_FAILED, 2, 19000);
+	assert_true(d.engine.probe.progress.has_failed && is_idle_with(0));
+	heard(QD_NEWS_FAILED, 2, 20000);
+	for (unsigned s = 0; s < 40; s++)
+		assert_false(is_idle_with(0));
+	assert_true(is_idle_with(0));
 }
 
-CASE(operation_is_pending_until_its_result_is_known, pacemaker_must_fence,
-     d.fence_news.pending = qd_bit(2), history_shows("1 40000 20000"),
-     is(d.engine.probe.progress.idle_ms, 0))
+CASE(operation_against_a_node_that_has_fallen_silent_is_awaited_too, pacemaker_must_fence,
+     d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3), assert_false(is_idle_with(qd_bit(3))))
 
-TEST(operation_against_a_node_that_has_fallen_silent_is_awaited_too, pacemaker_must_fence)
-{
-	d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3);
-	history_shows("1 40000 20000");
-	is(d.probes.history.node, 3);
-	is(d.engine.probe.progress.idle_ms, 0);
-	history_shows("1 40000 20000");
-	is(d.engine.probe.progress.idle_ms, 1000);
-}
+CASE(only_a_success_since_the_network_failure_shows_that_fencing_works, pacemaker_must_fence,
+     heard(QD_NEWS_FENCED, 3, 1), assert_true(d.engine.probe.progress.has_fenced), traffic_stalls(),
+     heard(QD_NEWS_CONFIRMED, 3, 1), assert_false(d.engine.probe.progress.has_fenced))
 
-TEST(only_a_success_since_the_network_failure_shows_that_fencing_works, pacemaker_must_fence)
-{
-	d.fence_news.fenced[2].heard_ms = clock_ms - 1;
-	d.fence_news.confirmed[2].heard_ms = clock_ms + 1;
-	history_shows("1 40000 20000");
-	assert_false(d.engine.probe.progress.has_fenced);
-	d.fence_news.fenced[2].heard_ms = clock_ms;
-	history_shows("1 40000 20000");
-	assert_true(d.engine.probe.progress.has_fenced);
-}
-
-TEST(success_since_the_partition_overrides_an_outdated_survey, pacemaker_must_fence)
-{
-	d.fence_news.fenced[1].heard_ms = clock_ms - 1;
-	history_shows("1 40000 20000");
-	is(d.engine.probe.progress.unfenced, qd_bit(2));
-	d.fence_news.fenced[1].heard_ms = clock_ms;
-	history_shows("1 40000 20000");
-	is(d.engine.probe.progress.unfenced, 0);
-}
+CASE(success_since_the_partition_overrides_an_outdated_survey, pacemaker_must_fence,
+     heard(QD_NEWS_FENCED, 2, 1), is(d.engine.probe.progress.unfenced, 0), traffic_stalls(),
+     is(d.engine.probe.progress.unfenced, qd_bit(2)))
 
 CASE(old_success_does_not_hide_a_node_that_is_unclean_again, pacemaker_must_fence,
-     d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3),
-     d.fence_news.fenced[2].heard_ms = clock_ms + 1, history_shows("1 40000 20000"),
+     d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3), heard(QD_NEWS_FENCED, 3, 1),
      is(d.engine.probe.progress.unfenced, qd_bit(2) | qd_bit(3)))
 
 TEST(lost_node_that_pacemaker_shows_as_online_counts_after_a_minute, pacemaker_must_fence)
@@ -308,15 +287,15 @@ static void race_asks_again(void)
 
 TEST(race_learns_only_of_a_device_that_answers, race_begins)
 {
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "0 does not answer");
+	finds(QD_PROBE_RACE, "0 does not answer");
 	is(d.engine.probe.device_answered_id, 0);
 	clock_ms += 1000;
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	finds(QD_PROBE_RACE, "16384 answers");
 	is(d.engine.probe.device_answered_id, 7);
 	is(d.engine.probe.device_took_ms, 1000);
 
 	/* The device may ignore pings, so the next probe must log in again. */
-	d.probes.race.running = false;
+	ends(QD_PROBE_RACE);
 	race_asks_again();
 	is(race_logins, 2);
 }
@@ -325,22 +304,22 @@ TEST(race_learns_only_of_a_device_that_answers, race_begins)
 TEST(slow_answer_is_followed_by_no_probe_that_would_not_count, race_begins)
 {
 	d.engine.state.outage.probe_id += 4;
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
-	d.probes.race.running = false;
+	finds(QD_PROBE_RACE, "16384 answers");
+	ends(QD_PROBE_RACE);
 	probes_tick(&d);
-	assert_false(d.probes.race.running);
+	assert_false(runs(QD_PROBE_RACE));
 	race_asks_again();
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	finds(QD_PROBE_RACE, "16384 answers");
 	is(d.engine.probe.device_answered_id, d.engine.state.outage.race.first_probe_id);
 }
 
 /* Many devices allow only one login. */
 TEST(race_probe_is_cancelled_before_the_node_fences, race_begins)
 {
-	assert_true(d.probes.race.running);
+	assert_true(runs(QD_PROBE_RACE));
 	d.engine.state.outage.race.fence_ms = clock_ms + 1500;
 	probes_tick(&d);
-	assert_false(d.probes.race.running);
+	assert_false(runs(QD_PROBE_RACE));
 }
 
 /* The protocol asks for a probe every 5 seconds, and none gets an answer. */
@@ -350,7 +329,7 @@ static void race_lasts(unsigned seconds)
 	pinged = logged_in = 0;
 	for (unsigned i = 0; i < seconds / 5; i++) {
 		clock_ms += 5000;
-		d.probes.race.running = false;
+		ends(QD_PROBE_RACE);
 		d.engine.state.outage.probe_id++;
 		probes_tick(&d);
 	}
@@ -363,33 +342,37 @@ TEST(new_race_logs_in_at_once_whatever_came_before, race_begins)
 {
 	race_lasts(70);
 	d.engine.state.outage.race.rivals = 0;
-	for (unsigned i = 0; i < PROBE_LOGINS_MAX; i++)
+	for (unsigned i = 0; i < QD_PROBE_LOGINS_MAX; i++)
 		traffic_stalls();
 	d.engine.state.outage.race.rivals = qd_bit(2);
 	race_lasts(5);
 	is(race_logins, 1);
 }
 
-/* The only device that works may ignore pings. */
-TEST(race_pings_and_logs_in_to_the_devices_of_a_majority_in_turn, race_begins)
+TEST(race_against_a_majority_needs_an_answer_from_each_device, race_begins)
 {
 	d.engine.state.outage.race.rivals = 6;
-	race_lasts(300);
+	finds(QD_PROBE_RACE, "16384 answers");
+	is(d.engine.probe.device_answered_id, 0);
+	logged_in = 0;
+	ends(QD_PROBE_RACE);
+	probes_tick(&d);
+	is(logged_in, qd_bit(3));
 	race_lasts(120);
-	is(race_logins, 2);
-	is(logged_in, 6);
-	is(pinged, 6);
+	is(logged_in | pinged, qd_bit(3));
+	finds(QD_PROBE_RACE, "16384 answers");
+	assert_true(d.engine.probe.device_answered_id);
 }
 
-TEST(race_asks_the_device_that_has_answered_again, race_begins)
+TEST(new_race_asks_each_device_again, race_begins)
 {
+	finds(QD_PROBE_RACE, "16384 answers");
+	d.engine.state.outage.race.rivals = 0;
+	probes_tick(&d);
 	d.engine.state.outage.race.rivals = 6;
-	race_lasts(5);
-	is(logged_in, qd_bit(3));
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
 	d.engine.state.outage.race.first_probe_id = d.engine.state.outage.probe_id + 1;
 	race_lasts(5);
-	is(logged_in, qd_bit(3));
+	is(logged_in, qd_bit(2));
 }
 
 /* ---- The wait of a pair for its network ---- */
@@ -398,7 +381,7 @@ static void wait_begins(void)
 {
 	setup();
 	traffic_stalls();
-	d.probes.network.on_message(&d, FENCE_MSG_RESULT, "65536 no carrier");
+	finds(QD_PROBE_NETWORK, "65536 no carrier");
 	d.engine.state.network_wait.active = true;
 	d.engine.state.outage.probe_id = 1;
 	probes_tick(&d);
@@ -407,10 +390,10 @@ static void wait_begins(void)
 TEST(wait_shares_the_probe_and_the_login_limit_of_the_race, wait_begins)
 {
 	is(race_logins, 1);
-	assert_false(d.probes.device.running);
+	assert_false(runs(QD_PROBE_DEVICE));
 	race_lasts(70);
 	is(race_logins, 4);
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	finds(QD_PROBE_RACE, "16384 answers");
 	is(d.engine.probe.results, QD_EXT_NO_CARRIER | QD_EXT_CAN_FENCE);
 }
 
@@ -418,13 +401,13 @@ CASE(wait_stops_probing_a_device_that_has_answered, wait_begins,
      d.engine.state.partition.results = QD_EXT_CAN_FENCE, race_lasts(70),
      is(race_logins + pings, 0))
 CASE(end_of_the_wait_frees_the_device, wait_begins, d.engine.state.network_wait.active = false,
-     probes_tick(&d), assert_false(d.probes.race.running))
+     probes_tick(&d), assert_false(runs(QD_PROBE_RACE)))
 
 TEST(race_does_not_change_the_results_for_the_ranking, race_begins)
 {
 	traffic_stalls();
 	race_lasts(20);
-	d.probes.race.on_message(&d, FENCE_MSG_RESULT, "16384 answers");
+	finds(QD_PROBE_RACE, "16384 answers");
 	is(d.engine.probe.results, 0);
 }
 
@@ -435,15 +418,15 @@ static void network_reports(uint32_t flag)
 	char result[32];
 
 	(void)snprintf(result, sizeof(result), "%u finding", flag);
-	d.probes.network.on_message(&d, FENCE_MSG_RESULT, result);
+	finds(QD_PROBE_NETWORK, result);
 }
 
 static void repeat_finds(uint32_t flag)
 {
-	d.probes.network.running = false;
+	ends(QD_PROBE_NETWORK);
 	d.engine.state.partition.repeat_id++;
 	probes_tick(&d);
-	assert_true(d.probes.network.running);
+	assert_true(runs(QD_PROBE_NETWORK));
 	network_reports(flag);
 }
 
@@ -454,7 +437,7 @@ TEST(network_is_probed_again_only_on_request_and_never_twice_at_once, setup)
 	probes_tick(&d);
 	is(network_probes, 1);
 	for (unsigned i = 0; i < 2; i++) {
-		d.probes.network.running = false;
+		ends(QD_PROBE_NETWORK);
 		probes_tick(&d);
 		is(network_probes, 2);
 	}
@@ -476,7 +459,7 @@ TEST(late_loss_of_carrier_voids_the_answers_of_gateway_and_device, setup)
 {
 	d.engine.state.partition.may_wait = true;
 	traffic_stalls();
-	d.probes.found.results = QD_EXT_SERVING | QD_EXT_GATEWAY_ANSWERS | QD_EXT_CAN_FENCE;
+	d.probes.prober.found.results = QD_EXT_SERVING | QD_EXT_GATEWAY_ANSWERS | QD_EXT_CAN_FENCE;
 	repeat_finds(QD_EXT_NO_CARRIER);
 	is(d.engine.probe.results, QD_EXT_SERVING | QD_EXT_NO_CARRIER);
 	probes_tick(&d);
@@ -485,5 +468,5 @@ TEST(late_loss_of_carrier_voids_the_answers_of_gateway_and_device, setup)
 }
 
 CASE(answer_of_the_device_outlasts_a_bouncing_link_without_the_wait, setup, traffic_stalls(),
-     d.probes.found.results = QD_EXT_CAN_FENCE, repeat_finds(QD_EXT_NO_CARRIER), repeat_finds(0),
-     is(d.engine.probe.results, QD_EXT_CAN_FENCE))
+     d.probes.prober.found.results = QD_EXT_CAN_FENCE, repeat_finds(QD_EXT_NO_CARRIER),
+     repeat_finds(0), is(d.engine.probe.results, QD_EXT_CAN_FENCE))

@@ -385,8 +385,8 @@ CASE(daemon_without_disk_does_not_restart_while_quorum_needs_its_vote, disk_is_b
      assert_true(restarts()))
 
 CASE(daemon_without_disk_does_not_restart_during_or_just_after_fencing, disk_is_back,
-     d.engine.state.peer[ME % 3].fence_op = QD_FENCE_OP_AGENT, assert_false(restarts()),
-     d.engine.state.peer[ME % 3].fence_op = QD_FENCE_OP_IDLE, assert_false(pending_tick(&d)),
+     d.engine.state.peer[ME % 3].op.stage = QD_STAGE_METHODS, assert_false(restarts()),
+     d.engine.state.peer[ME % 3].op.stage = QD_STAGE_IDLE, assert_false(pending_tick(&d)),
      d.engine.state.vote.state = QD_VOTE_CAST, assert_false(restarts()))
 
 CASE(daemon_without_disk_does_not_restart_during_a_membership_change, disk_is_back,

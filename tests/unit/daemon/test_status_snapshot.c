@@ -209,10 +209,9 @@ TEST(running_operation_names_who_fences, setup)
 {
 	struct fence_job *job = &d.fence.job[1];
 
-	n2->fence_op = QD_FENCE_OP_AGENT;
-	job->state = FENCE_RUNNING;
-	job->stage = FENCE_STAGE_PACEMAKER;
-	job->started_ms = 500;
+	n2->op = (struct qd_fence_op){ .stage = QD_STAGE_REQUEST,
+				       .attempt.began_ms = 500,
+				       .task_counts = true };
 	take();
 	is(row->fencing.state, STATUS_FENCING_RUNS), is(row->fencing.since_ms, 500);
 	assert_string_equal(row->fencing.by, "Pacemaker");
@@ -236,8 +235,8 @@ static void fencing_failed(void)
 	n2->eviction = QD_EVICTION_PUBLISHED;
 	n2->evicted_incarnation = INCARNATION;
 	fencing_is(STATUS_FENCING_NONE);
-	n2->fence_attempts = 2;
-	n2->fence_next_ms = 9000;
+	n2->op.attempts = 2;
+	n2->op.next_ms = 9000;
 	fencing_is(STATUS_FENCING_WAITS);
 }
 
@@ -247,7 +246,7 @@ CASE(no_attempt_follows_a_success, fencing_failed, n2->fenced = true,
      n2->fenced_incarnation = INCARNATION, fencing_is(STATUS_FENCING_NONE))
 CASE(no_attempt_follows_fabric_fencing, fencing_failed, n2->fabric_fenced_incarnation = INCARNATION,
      fencing_is(STATUS_FENCING_NONE))
-CASE(no_attempt_follows_without_a_method, fencing_failed, n2->fence_op = QD_FENCE_OP_UNDEFINED,
+CASE(no_attempt_follows_without_a_method, fencing_failed, n2->op.stage = QD_STAGE_UNDEFINED,
      fencing_is(STATUS_FENCING_NONE))
 CASE(no_attempt_follows_without_a_valid_block, fencing_failed, n2->block_valid = false,
      fencing_is(STATUS_FENCING_NONE))
@@ -268,7 +267,7 @@ TEST(completed_fencing_stays_completed_until_another_attempt_fails, success_forg
 {
 	fencing_is(STATUS_FENCING_NONE);
 	fencing_is(STATUS_FENCING_NONE);
-	n2->fence_attempts++;
+	n2->op.attempts++;
 	fencing_is(STATUS_FENCING_WAITS);
 }
 

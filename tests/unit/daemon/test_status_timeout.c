@@ -40,6 +40,10 @@ static void without_disk(void)
 
 CASE(path_timeout_threatens_a_peer_unless_it_is_never, setup, EXPECT(1, NONE), EXPECT(2, PATH),
      state.params.path_timeout_ms = UINT64_MAX, EXPECT(2, NONE))
+CASE(lost_storage_threatens_a_peer_unless_the_master_is_old, setup, state.storage.lost = 2,
+     state.params.path_timeout_ms = UINT64_MAX, EXPECT(2, NONE),
+     state.params.storage_timeout_ms = 150000, EXPECT(2, STORAGE), state.master = 3,
+     state.cs.announced.old = qd_bit(3), EXPECT(2, NONE))
 CASE(only_the_fencing_of_the_current_incarnation_ends_the_threat, setup, peer.fenced = true,
      peer.fenced_incarnation = INCARNATION - 1, EXPECT(2, PATH),
      peer.fenced_incarnation = INCARNATION, EXPECT(2, NONE))

@@ -134,7 +134,7 @@ CASE(key_of_a_device_that_cannot_be_asked_is_unknown, setup, d.config.node_count
      d.pacemaker.survey.uses_keys = true, check_outcome = FENCE_UNDEFINED, pass(2), SHOWS(UNKNOWN),
      assert_false(d.fence_monitor.own_key_fails))
 CASE(no_check_runs_while_a_node_is_being_fenced, setup, pass(2),
-     d.fence.job[1] = (struct fence_job){ .state = FENCE_RUNNING, .stage = FENCE_STAGE_METHODS },
+     d.fence.job[1] = (struct fence_job){ .state = FENCE_RUNNING, .order.task = QD_TASK_METHODS },
      pass(100), is(checks, 0), d.fence.job[1].state = FENCE_IDLE, pass(1), is(checks, 1))
 CASE(check_that_fails_is_shown_and_repeated_less_often, setup, check_outcome = FENCE_FAILED,
      pass(3600), SHOWS(UNKNOWN), is_between(checks, 10, 20))

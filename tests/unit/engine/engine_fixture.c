@@ -117,10 +117,10 @@ static void op_kill_local_corosync(void *ctx)
 	w.cs = (struct qd_corosync){ .process_exited = true };
 }
 
-static void op_fence(void *ctx, uint32_t node_id, uint64_t incarnation)
+static void op_fence(void *ctx, uint32_t node_id, struct qd_fence_order order)
 {
 	(void)ctx;
-	(void)incarnation;
+	(void)order;
 	assert_int_not_equal(node_id, ME);
 	w.fences++;
 }
@@ -353,7 +353,8 @@ void storm(void)
 	w.now += INTERVAL;
 	qd_engine_tick(&engine, 0);
 	qd_engine_alarm(&engine);
-	qd_engine_fenced(&engine, 3, PEER_INCARNATION(3), QD_FENCE_SUCCESS, true);
+	qd_engine_fence_event(&engine,
+			      (struct qd_fence_event){ .kind = QD_FENCE_CONFIRMED, .node = 3 });
 	qd_engine_reconfig(&engine, &engine.state.params);
 	qd_engine_stop(&engine);
 }

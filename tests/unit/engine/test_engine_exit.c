@@ -71,7 +71,8 @@ TEST(engine_does_nothing_after_self_fencing, following)
 }
 
 CASE(fencing_result_reaches_the_protocol_state, following,
-     qd_engine_fenced(&engine, 3, PEER_INCARNATION(3), QD_FENCE_SUCCESS, true),
+     qd_engine_fence_event(&engine,
+			   (struct qd_fence_event){ .kind = QD_FENCE_CONFIRMED, .node = 3 }),
      is(engine.state.fenced.victim, 3), is(engine.state.fenced.result, QD_FENCE_SUCCESS),
      assert_true(engine.state.peer[2].fenced))
 

@@ -53,7 +53,7 @@ static void try_again(uint32_t node_id)
 {
 	if (retries) {
 		retries--;
-		assert_int_equal(fence_start(&fence, node_id, NULL), 0);
+		task_begin(node_id, QD_TASK_METHODS);
 	}
 }
 
@@ -143,7 +143,7 @@ void agents_setup(void)
 void fence_2_begin(const char *methods)
 {
 	plan(&config, 2, methods);
-	assert_int_equal(fence_start(&fence, 2, NULL), 0);
+	task_begin(2, QD_TASK_METHODS);
 }
 
 void reload_during_operation(void)

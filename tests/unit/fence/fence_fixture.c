@@ -28,12 +28,14 @@ void on_note(void *arg, enum fence_msg kind, const char *text)
 	(void)snprintf(notes + used, sizeof(notes) - used, "%s\n", text);
 }
 
-static void on_done(void *arg, uint32_t node_id, enum qd_fence_result result)
+static void on_done(void *arg, struct qd_fence_event event)
 {
+	const uint32_t node_id = event.node;
+
 	(void)arg;
 	done_count++;
 	done_node = node_id;
-	done_result = result;
+	done_result = event.result;
 	if (on_end)
 		on_end(node_id);
 }
@@ -161,6 +163,15 @@ void turn(unsigned count, unsigned limit_ms)
 
 	while (done_count < count && now_ms() < end_ms)
 		turn_once(20);
+}
+
+void task_begin(uint32_t node_id, enum qd_fence_task task)
+{
+	char name[16];
+
+	(void)snprintf(name, sizeof(name), "n%u", node_id);
+	fence_start(&fence, node_id, name, (struct qd_fence_order){ .task = task },
+		    /* leave_off */ false);
 }
 
 void ends(enum qd_fence_result result)

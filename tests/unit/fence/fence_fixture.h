@@ -6,7 +6,7 @@
 #ifndef TEST_FENCE_FENCE_FIXTURE_H
 #define TEST_FENCE_FENCE_FIXTURE_H
 
-#include "io/fence/fence.h"
+#include "io/fence/jobs.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -76,6 +76,9 @@ void turn_once(int timeout_ms);
 
 /* Run the main loop until `count` operations have finished in total, or for at most limit_ms. */
 void turn(unsigned count, unsigned limit_ms);
+
+/* Start a task for a node, whose name is its ID after an "n". */
+void task_begin(uint32_t node_id, enum qd_fence_task task);
 
 /* Wait for the test's only operation to finish, and assert that it has this result. */
 void ends(enum qd_fence_result result);

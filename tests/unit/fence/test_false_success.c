@@ -48,6 +48,27 @@ TEST(truncated_task_description_is_rejected)
 	assert_true(fence_task_parse(text, &parsed, &task) < 0);
 }
 
+TEST(task_description_of_the_previous_release_is_understood)
+{
+	static struct qd_config parsed;
+	char text[] = "target 2\nwas-pending\nhas-quorum\ndropped-by-quorum\nnode 2\nmethod\n"
+		      "device psu1\nagent fence_test\nend\n";
+	struct fence_task task;
+
+	is(fence_task_parse(text, &parsed, &task), 0);
+	assert_true(task.has_quorum);
+	is(parsed.node[0].method[0].device_count, 1);
+}
+
+TEST(task_description_with_an_unknown_value_is_rejected)
+{
+	static struct qd_config parsed;
+	char text[] = "target 2\naction off\nend\n";
+	struct fence_task task;
+
+	assert_true(fence_task_parse(text, &parsed, &task) < 0);
+}
+
 /* ---- What counts as power fencing ---- */
 
 CASE(condition_before_a_storage_device_is_not_power_fencing, agents_setup,
@@ -131,7 +152,7 @@ static void wrong_outlet(void)
 
 static void fencing_ends(enum qd_fence_result result)
 {
-	is(fence_start(&fence, 2, NULL), 0);
+	task_begin(2, QD_TASK_METHODS);
 	ends(result);
 }
 
@@ -163,7 +184,7 @@ TEST(device_that_unfences_the_node_may_report_it_as_off, wrong_outlet)
 	config.node[0].unfence_count = 1;
 	fencing_ends(QD_FENCE_FAILED); /* it has nodename=n3 too, so it is another device */
 	config.node[0].unfence[0] = config.node[0].method[0].device[0];
-	is(fence_methods(session_for(2)), FENCE_POWERED_OFF);
+	is(fence_methods(session_for(2)), FENCE_CUT_OFF); /* although its metadata says power */
 }
 
 TEST(devices_have_the_same_target_if_only_their_actions_and_order_differ)
@@ -236,17 +257,39 @@ TEST(power_fencing_needs_a_power_device_for_each_node, agents_setup)
 	assert_false(powers_off("", BOTH_POWERED, qd_bit(3)));
 }
 
-/* The agent has the same metadata as fence_test. */
-TEST(removal_of_security_groups_is_not_power_fencing, agents_setup)
+/* Each agent has the metadata of fence_test, a power agent. */
+TEST(agent_that_isolates_by_its_name_is_not_power_fencing, agents_setup)
 {
-	assert_true(powers_off("", BOTH_POWERED, qd_bit(1)));
-	is(symlink("fence_test", in_dir("fence_aws_vpc_net")), 0);
-	is(symlink("fence_test.metadata", in_dir("fence_aws_vpc_net.metadata")), 0);
-	assert_true(fence_agent_metadata(session_for(1), FENCE_IN_CIB, "fence_aws_vpc_net")
-			    ->has_reboot);
-	is(fence_agent_effect(session_for(1), FENCE_IN_CONF, "fence_aws_vpc_net", ""),
-	   FENCE_EFFECT_STORAGE);
+	static const char *const agents[] = { "fence_aws_vpc_net", "fence_ifmib" };
+	char metadata[64];
+
+	plan(&config, 1, "-");
+	for (size_t i = 0; i < sizeof(agents) / sizeof(agents[0]); i++) {
+		(void)snprintf(metadata, sizeof(metadata), "%s.metadata", agents[i]);
+		is(symlink("fence_test", in_dir(agents[i])), 0);
+		is(symlink("fence_test.metadata", in_dir(metadata)), 0);
+		assert_true(
+			fence_agent_metadata(session_for(1), FENCE_IN_CIB, agents[i])->has_reboot);
+		is(fence_agent_effect(session_for(1), FENCE_IN_CONF, agents[i], ""),
+		   FENCE_EFFECT_STORAGE);
+	}
 	assert_false(powers_off("", BOTH_POWERED FOR("n2", "fence_aws_vpc_net"), qd_bit(1)));
+}
+
+static bool has_power_device(const char *devices)
+{
+	struct fence_session *s;
+
+	cib_write("", devices);
+	s = session_for(1);
+	return fence_node_has_power_device(s, fence_session_cib(s), fence_session_cib_node(s));
+}
+
+TEST(device_that_isolates_by_its_attributes_is_no_power_device, agents_setup)
+{
+	plan(&config, 1, "-");
+	assert_true(has_power_device(DEVICE("d", "fence_test", NVPAIR("network_fencing", "0"))));
+	assert_false(has_power_device(DEVICE("d", "fence_test", NVPAIR("network_fencing", "1"))));
 }
 
 TEST(power_fencing_excludes_any_fencing_that_may_leave_a_node_running, agents_setup)

@@ -1,16 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
- * Tests of fence.c with fake agents: which methods and devices are run, in which order, and with
+ * Tests of jobs.c and methods.c with fake agents: which methods and devices are run, in which order, and with
  * which result.
  */
 #include "agent_fixture.h"
 
-#include <errno.h>
-
 CASE(second_method_is_not_tried_if_first_succeeds, agents_setup,
      is(fence_2("a=1|b=1"), QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "a=1 nodename=n2 n2/2\n"),
-     assert_string_equal(notes, "fencing node n2\nfence n2 dev 0.0 agent fence_test result: "
+     assert_string_equal(notes, "fence n2 dev 0.0 agent fence_test result: "
 				"success\nfence n2 success\n"))
 
 TEST(second_method_is_tried_if_first_fails, agents_setup)
@@ -124,11 +122,11 @@ CASE(method_fails_if_its_second_device_fails, agents_setup,
      assert_string_equal(calls(),
 			 OFF("psu=1") OFF("do=fail") ON("psu=1") "do=fail nodename=n2 n2/2\n"))
 CASE(fence_result_is_undefined_without_methods, agents_setup, is(fence_2(""), QD_FENCE_UNDEFINED),
-     assert_string_equal(notes, "fencing node n2\nfence n2 dev 0.0 agent none result: error no "
+     assert_string_equal(notes, "fence n2 dev 0.0 agent none result: error no "
 				"method\nfence n2 undefined\n"))
-CASE(fence_result_is_undefined_for_unconfigured_node, agents_setup,
-     is(fence_start(&fence, 9, NULL), 0), turn(1, WAIT_LIMIT_MS),
-     is(done_result, QD_FENCE_UNDEFINED), has(notes, "fence 9 undefined\n"))
+CASE(fence_result_is_undefined_for_unconfigured_node, agents_setup, task_begin(9, QD_TASK_METHODS),
+     turn(1, WAIT_LIMIT_MS), is(done_result, QD_FENCE_UNDEFINED),
+     has(notes, "fence n9 undefined\n"))
 CASE(fence_method_without_devices_fails, agents_setup, is(fence_2("-|b=1"), QD_FENCE_SUCCESS),
      has(notes, "fence n2 dev 0.0 agent none result: error no device\n"),
      has(notes, "fence n2 dev 1.0 agent fence_test result: success\n"))
@@ -147,25 +145,12 @@ TEST(agent_that_hangs_is_killed_and_next_method_runs, agents_setup)
 CASE(agent_that_floods_its_output_does_not_hang, agents_setup,
      is(fence_2("do=flood"), QD_FENCE_SUCCESS))
 
-TEST(second_operation_for_same_node_is_rejected, agents_setup)
-{
-	fence_2_begin("do=wait");
-	assert_int_equal(fence_start(&fence, 2, NULL), -EBUSY);
-	wait_for_file("waiting");
-	assert_int_equal(fence_start(&fence, 2, NULL), -EBUSY);
-	assert_int_equal(fence_start(&fence, 0, NULL), -EINVAL);
-	assert_int_equal(fence_start(&fence, 65, NULL), -EINVAL);
-	assert_string_equal(fence_running_job(&fence, 2)->name, "n2");
-	file("go", 0644, "");
-	ends(QD_FENCE_SUCCESS);
-}
-
 TEST(concurrent_operations_for_64_nodes_all_finish, agents_setup)
 {
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
 		plan(&config, id, "a=1");
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++)
-		assert_int_equal(fence_start(&fence, id, NULL), 0);
+		task_begin(id, QD_TASK_METHODS);
 	turn(QD_NODE_MAX, WAIT_LIMIT_MS);
 	assert_int_equal(done_count, QD_NODE_MAX);
 	assert_int_equal(done_result, QD_FENCE_SUCCESS);
@@ -219,7 +204,7 @@ static void drop_during_operation(const char *methods, enum qd_fence_result resu
 {
 	fence_2_begin(methods);
 	wait_for_file("waiting");
-	fence_drop(&fence, 2);
+	fence_stop(&fence, 2);
 	file("go", 0644, "");
 	ends(result);
 }
@@ -228,7 +213,6 @@ CASE(dropped_operation_starts_no_further_method, agents_setup,
      drop_during_operation("do=wait then=fail|b=1", QD_FENCE_FAILED), lacks(calls(), "b=1"))
 CASE(dropped_operation_is_not_logged_as_a_failure, agents_setup,
      drop_during_operation("do=wait then=fail|b=1", QD_FENCE_FAILED),
-     has(notes, "fence n2 abandoned"), has(notes, "may still take effect"),
      lacks(notes, "fence n2 failed"))
 CASE(dropped_operation_lets_a_reboot_complete, agents_setup,
      drop_during_operation("do=wait", QD_FENCE_SUCCESS), is(access(in_dir("completed"), F_OK), 0))
@@ -251,6 +235,3 @@ TEST(method_turns_the_node_on_again_after_the_daemon_has_stopped, agents_setup)
 	has(calls(), ON("psu=1"));
 	is(done_count, 0);
 }
-
-CASE(fence_none_runs_the_methods_on_request, agents_setup, config.fence = QD_FENCE_OFF,
-     is(fence_2("a=1"), QD_FENCE_SUCCESS))

@@ -7,7 +7,8 @@
 static enum qd_fence_result turn_off(const char *methods)
 {
 	plan(&config, 2, methods);
-	is(fence_start(&fence, 2, &(struct fence_seen){ .leave_off = true }), 0);
+	fence_start(&fence, 2, "n2", (struct qd_fence_order){ .task = QD_TASK_METHODS },
+		    /* leave_off */ true);
 	turn(1, WAIT_LIMIT_MS);
 	is(done_count, 1);
 	return done_result;

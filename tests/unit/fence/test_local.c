@@ -54,13 +54,13 @@ static void cluster(void)
 
 static enum fence_outcome fenced(const char *node)
 {
-	return fence_local(node, /* leave_off */ false, on_note, NULL);
+	return fence_local(node, /* leave_off */ false, on_note, NULL, NULL);
 }
 
 CASE(name_in_corosync_takes_precedence, cluster, is(fenced("n3"), FENCE_POWERED_OFF),
      has(calls(), "port=2"), lacks(calls(), "action=off"), has(notes, "result: success"))
 CASE(node_is_left_off_on_request, cluster,
-     is(fence_local("n2", /* leave_off */ true, on_note, NULL), FENCE_POWERED_OFF),
+     is(fence_local("n2", /* leave_off */ true, on_note, NULL, NULL), FENCE_POWERED_OFF),
      has(calls(), "port=2"), has(calls(), "action=off"))
 CASE(failure_of_the_agent_is_a_failure, cluster, is(fenced("3"), FENCE_FAILED),
      has(calls(), "port=3"))
@@ -149,17 +149,12 @@ static void daemon_start(const char *reply)
 	test_after(daemon_stop);
 }
 
-TEST(only_the_fencing_of_a_known_incarnation_is_reported_with_its_kind)
+TEST(result_is_reported_with_its_kind)
 {
-	daemon_start("ok x");
-	fence_client_fenced(address.sun_path, "n2", 0, FENCE_POWERED_OFF);
-	fence_client_fenced(address.sun_path, "n2", 5, FENCE_FAILED);
-	fence_client_fenced(address.sun_path, "n2", 5, FENCE_UNDEFINED);
-	fence_client_fenced(address.sun_path, "n2", 6, FENCE_POWERED_OFF);
-	fence_client_fenced(address.sun_path, "n2", 7, FENCE_CUT_OFF);
-	fence_client_fenced(address.sun_path, "n2", 8, FENCE_SUCCEEDED);
-	assert_string_equal(calls(),
-			    "fence-done n2 6\nfence-done-fabric n2 7\nfence-done-fabric n2 8\n");
+	daemon_start("runs x");
+	assert_true(fence_client_report(address.sun_path, "n2", 6, 77, FENCE_POWERED_OFF));
+	assert_true(fence_client_report(address.sun_path, "n2", 7, 77, FENCE_SUCCEEDED));
+	assert_string_equal(calls(), "fence-result n2 6 77 1\nfence-result n2 7 77 4\n");
 }
 
 TEST(heartbeat_and_incarnation_are_taken_from_the_reply)

@@ -29,8 +29,8 @@ static const char stonith_script[] =
  * succeeds too late for a probe. */
 static const char query_script[] = "#!/bin/sh\n"
 				   "cd \"${0%/*}\"\n"
-				   "echo \"query $*\" >>calls\n"
-				   "status=$(cat \"status-$1\") || exit 0\n"
+				   "echo \"$*\" >>calls\n"
+				   "status=$(cat \"status-$2\") || exit 0\n"
 				   "[ $status != hang ] || exec sleep 600\n"
 				   "[ $status != slow ] || exec sleep 4.1\n"
 				   "exit $status\n";
@@ -42,7 +42,8 @@ static bool heartbeat(const struct fence_task *task, struct fence_heartbeat *ret
 	static uint64_t sequence;
 
 	(void)task;
-	*ret = (struct fence_heartbeat){ .incarnation = 1, .sequence = ++sequence };
+	sequence++;
+	*ret = (struct fence_heartbeat){ .incarnation = 1, .sequence = sequence };
 	return node_runs;
 }
 
@@ -51,7 +52,7 @@ static void setup(void)
 	agents_setup();
 	tools_fake();
 	file("stonith_admin", 0755, stonith_script);
-	file("qdisk-query-device", 0755, query_script);
+	file("qdisk-fencer-client", 0755, query_script);
 	file("ping", 0755, "#!/bin/sh\ntest -e \"${0%/*}/pings-$5\"\n");
 	file("fence_scsi", 0755, "#!/bin/sh\n" METADATA(ACTION("status")));
 	file("xml", 0644, "");
@@ -378,18 +379,4 @@ TEST(periodic_test_leaves_a_peers_key_to_that_peer, reservation_keys)
 	s->periodic = true;
 	is(fence_pacemaker_test(s), FENCE_UNDEFINED);
 	is(test(), FENCE_FAILED);
-}
-
-TEST(progress_reports_the_limits_that_follow_from_the_configured_timeouts, setup)
-{
-	struct fence_session *s;
-
-	cluster(DEVICE("bmc", "fence_test",
-		       FOR("n2") NVPAIR("pcmk_reboot_timeout", "20s")
-			       NVPAIR("pcmk_status_timeout", "2min")),
-		"bmc", "");
-	s = session_for(2);
-	s->task.base_timeout_ms = 60000;
-	is(fence_pacemaker_progress(s), FENCE_SUCCEEDED);
-	has(notes, "1 180000 20000\n");
 }

@@ -90,26 +90,6 @@ static void pacemaker_setup(void)
 	tools_fake();
 }
 
-/* Return 1 if Pacemaker counts as idle for node 2 when stonith_admin runs these commands. */
-static unsigned long history_idle(const char *commands)
-{
-	char script[256];
-
-	(void)snprintf(script, sizeof(script), "#!/bin/sh\n%s\n", commands);
-	file("stonith_admin", 0755, script);
-	notes[0] = '\0';
-	is(fence_pacemaker_progress(session_for(2)), FENCE_SUCCEEDED);
-	return strtoul(notes, NULL, 10);
-}
-
-/* A false report would pass the turn on while an operation is still pending. */
-TEST(pacemaker_is_idle_only_if_its_history_can_be_read, pacemaker_setup)
-{
-	plan(&config, 2, "ip=near");
-	is(history_idle("echo '<pacemaker-result><list/></pacemaker-result>'"), 1);
-	is(history_idle("exit 1"), 0);
-}
-
 /* ---- Pacemaker ---- */
 
 /* Probe node 1 while crm_mon shows it with these attributes, and runs a service on node `server`. */

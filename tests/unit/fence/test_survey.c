@@ -244,3 +244,12 @@ TEST(survey_reports_fencing_that_may_leave_a_node_running_even_if_pacemaker_is_s
 	assert_true(may_leave_running("", DEVICE("a", "fence_sbd", ""), 0));
 	assert_true(may_leave_running("", DEVICE_FOR("a", "n2") DEVICE("b", "fence_scsi", ""), 0));
 }
+
+TEST(survey_reports_the_limits_that_follow_from_the_configured_timeouts, setup)
+{
+	(void)survey_of(DEVICE("bmc", "fence_test",
+			       NVPAIR("pcmk_host_list", "n2") NVPAIR("pcmk_reboot_timeout", "20s")
+				       NVPAIR("pcmk_status_timeout", "2min")));
+	is(survey.operation_limit_ms, 180000);
+	is(survey.shortest_timeout_ms, 20000);
+}

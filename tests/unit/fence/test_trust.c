@@ -3,16 +3,27 @@
 #include "agent_fixture.h"
 
 #include "io/fence/trust.h"
+#include "io/system/file.h"
 
 #define BMC(id, ip)   DEVICE(id, "fence_test", NVPAIR("pcmk_host_list", "n2") NVPAIR("ip", ip))
 #define OTHER_BMC(ip) DEVICE("other", "fence_test", NVPAIR("pcmk_host_list", "n1") NVPAIR("ip", ip))
 #define FOR_N2(agent) DEVICE("second", agent, NVPAIR("pcmk_host_list", "n2"))
 
+static unsigned long digest; /* in the last answer */
+
+/* `expected` omits the digest. */
 static void answers(enum fence_outcome (*task)(struct fence_session *s), const char *expected)
 {
+	char flags[sizeof("1 0 ")], *names;
+	const char *result;
+
 	notes[0] = '\0';
 	is(task(session_for(2)), FENCE_SUCCEEDED);
-	has(notes, expected);
+	(void)snprintf(flags, sizeof(flags), "%.4s", expected);
+	result = strstr(notes, flags);
+	assert_non_null(result);
+	digest = strtoul(result + strlen(flags), &names, 16);
+	has(names, expected + strlen(flags) - 1);
 }
 
 static void with_devices(const char *devices, const char *expected)
@@ -55,6 +66,35 @@ TEST(record_covers_the_devices_of_cluster_conf, agents_setup)
 	config.node_count = 0;
 	plan(&config, 2, "port=2");
 	answers(fence_trust_review, "0 0 ");
+}
+
+TEST(digest_changes_only_with_the_nodes_own_devices, trusted)
+{
+	const unsigned long first = digest;
+
+	with_devices(BMC("new", "a") OTHER_BMC("c"), "1 0 new\n");
+	is(digest, first);
+	with_devices(BMC("bmc", "c"), "1 0 bmc\n");
+	assert_int_not_equal(digest, first);
+	with_devices(BMC("bmc", "a") BMC("pdu", "d"), "1 0 bmc or pdu\n");
+	assert_int_not_equal(digest, first);
+	with_devices(OTHER_BMC("b"), "0 0 \n");
+	is(digest, 0);
+}
+
+TEST(proof_is_saved_or_the_failure_is_explained, trusted)
+{
+	struct fence_session *s = session_for(2);
+	char text[32];
+
+	s->task.proof = "1000 2 00000abc";
+	s->task.proof_dir = work_dir;
+	is(fence_trust_save_proof(s), FENCE_SUCCEEDED);
+	assert_true(file_read(text, sizeof(text), "%s/node.2", work_dir));
+	assert_string_equal(text, s->task.proof);
+	s->task.proof_dir = "/dev/null/proven";
+	is(fence_trust_save_proof(s), FENCE_FAILED);
+	has(notes, "/dev/null/proven/node.2 cannot be written");
 }
 
 /* After these, a node may rightly keep running. */

@@ -162,7 +162,7 @@ TEST(block_out_of_range_is_not_valid)
 	BREAKS(state, (enum qd_node_state)3);
 	BREAKS(state, (enum qd_node_state)7);
 	BREAKS(message, (enum qd_message)4);
-	BREAKS(ext.flags, QD_EXT_FLAGS_KNOWN + 1);
+	BREAKS(ext.flags, QD_EXT_FLAGS_KNOWN + 1u);
 	BREAKS(ext.successor, 65);
 	BREAKS(ext.fence_victim, 65);
 	BREAKS(ext.fence_result, (enum qd_fence_result)4);

@@ -57,6 +57,9 @@ TEST(only_an_intact_record_shows_a_self_fencing, empty_history)
 	assert_false(qd_history_has_self_fence(history));
 	qd_history_put(history, &(struct qd_history_record){ .cycle = 2, .self_fence = 2 });
 	assert_true(qd_history_has_self_fence(history));
+	history[4] ^= 1; /* the magic number */
+	assert_false(qd_history_has_self_fence(history));
+	history[4] ^= 1;
 	memset(history + 3 * 64 + 32, 1, 32); /* as an eviction notice would */
 	assert_false(qd_history_has_self_fence(history));
 }

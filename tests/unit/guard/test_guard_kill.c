@@ -7,7 +7,7 @@
 #define no_kill()	   verdict_is(QD_GUARD_NOTHING)
 
 /* Assert that the guard schedules a wake-up for `at_ms`, and gives this verdict only then. */
-static void killed_at(uint64_t at_ms, enum qd_guard_verdict verdict)
+static void verdict_at(uint64_t at_ms, enum qd_guard_verdict verdict)
 {
 	no_kill();
 	is(guard.wake_ms, at_ms);
@@ -28,15 +28,23 @@ static void expired(void)
 }
 
 CASE(expiry_kills_corosync_if_quorate_by_device, voting,
-     killed_at(START + MARK_DURATION, QD_GUARD_KILL_EXPIRED))
+     verdict_at(START + MARK_DURATION, QD_GUARD_KILL_EXPIRED))
 CASE(expiry_kills_corosync_if_own_slot_was_never_read, connected, cs.quorate = true,
-     killed_at(START + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
-CASE(expiry_kills_corosync_after_last_cast_in_outage_mode, voting, announce_outage_mode(),
-     now += 500, cast_passes(), killed_at(now + INTERVAL + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
+     verdict_at(START + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
+CASE(expiry_kills_corosync_after_last_cast_in_outage_mode, voting,
+     params.keeps_vote_deadline = true, announce_outage_mode(), now += 500, cast_passes(),
+     verdict_at(now + INTERVAL + VOTE_LIFETIME, QD_GUARD_KILL_EXPIRED))
 CASE(expiry_kills_corosync_if_stalled, expired, cs.quorate = false, cs.stalled = true,
      verdict_is(QD_GUARD_KILL_EXPIRED))
 CASE(expiry_kills_corosync_if_cast_is_in_flight, expired, cs.quorate = false,
      cs.cast_in_flight = true, verdict_is(QD_GUARD_KILL_EXPIRED))
+CASE(expiry_kills_stalled_corosync_if_quorum_is_unknown, connected, cs.quorum = 0,
+     cs.stalled = true, now += VOTE_LIFETIME, verdict_is(QD_GUARD_KILL_EXPIRED))
+CASE(expiry_spares_stalled_corosync_in_view_of_all_nodes, voting, change_membership(N1 | N2 | N3),
+     announce_and_check(), cast_passes(), accept_vote(), observe(), now += MARK_DURATION,
+     cs.stalled = true, no_kill())
+CASE(expiry_spares_corosync_of_majority_in_outage_mode, voting, announce_outage_mode(),
+     now += EXPIRY_WAIT, cs.stalled = true, no_kill())
 CASE(expiry_spares_corosync_if_inquorate, expired, cs.quorate = false, no_kill())
 CASE(expiry_spares_corosync_if_nodes_reach_its_own_quorum, expired, cs.quorum = 2, no_kill())
 CASE(expiry_spares_corosync_if_unconfigured_node_completes_quorum, expired, cs.view |= N4,
@@ -45,6 +53,38 @@ CASE(expiry_spares_corosync_if_no_vote_may_count, started, now += MARK_DURATION,
      no_kill())
 CASE(wake_up_is_canceled_when_no_deadline_remains, voting, no_kill(), cs.quorate = false, no_kill(),
      is(guard.wake_ms, UINT64_MAX))
+
+TEST(cast_in_outage_mode_does_not_prolong_a_later_vote_by_the_mark, started)
+{
+	change_membership(N1);
+	announce();
+	qd_guard_allow_outage_mode(&guard, true);
+	write_block(QD_EXT_VOTING | QD_EXT_OUTAGE_MODE);
+	read_slots();
+	now += 500;
+	change_membership(N1 | N2);
+	cast_passes();
+	change_membership(N1);
+	read_slots();
+	cast_passes();
+	accept_vote();
+	verdict_at(START + MARK_DURATION, QD_GUARD_KILL_EXPIRED);
+}
+
+/* ---- A pause ---- */
+
+static void pause_for(uint64_t ms)
+{
+	now += ms;
+	qd_guard_observe_pause(&guard, &params, now - ms, now);
+}
+
+CASE(pause_within_vote_lifetime_moves_no_deadline, voting, pause_for(VOTE_LIFETIME - 1),
+     verdict_at(START + MARK_DURATION, QD_GUARD_KILL_EXPIRED))
+CASE(longer_pause_is_followed_by_a_respite, voting, pause_for(VOTE_LIFETIME),
+     verdict_at(now + qd_guard_respite_ms(&params), QD_GUARD_KILL_EXPIRED))
+CASE(mark_is_renewed_during_the_respite, voting, pause_for(10 * VOTE_LIFETIME), no_kill(),
+     announce_and_check(), verdict_at(now + MARK_DURATION, QD_GUARD_KILL_EXPIRED))
 
 /* ---- A cast from an older membership ---- */
 
@@ -63,7 +103,7 @@ static void stale(void)
 CASE(stale_cast_kills_corosync_instead_of_withdrawal, stale, withdrawal_kills())
 CASE(stale_cast_kills_corosync_instead_of_refused_cast, stale, is(cast(), QD_GUARD_KILL_STALE))
 CASE(stale_cast_kills_corosync_one_interval_before_sync_timeout, stale,
-     killed_at(now + SYNC_TIMEOUT - INTERVAL, QD_GUARD_KILL_STALE))
+     verdict_at(now + SYNC_TIMEOUT - INTERVAL, QD_GUARD_KILL_STALE))
 CASE(stale_cast_kills_corosync_if_sync_phase_is_over, stale, end_sync(),
      verdict_is(QD_GUARD_KILL_STALE))
 CASE(stale_cast_kills_corosync_if_device_is_unregistered, stale, request.unregisters = true,
@@ -81,10 +121,8 @@ CASE(stale_cast_spares_corosync_if_members_reach_quorum, stale, begin_sync(N1 | 
      withdrawal_passes())
 CASE(stale_cast_spares_corosync_while_stalled, stale, cs.stalled = true, observe(),
      is(withdraw(), QD_GUARD_NOTHING))
-CASE(late_stale_cast_kills_corosync_despite_grant, stale, announce_and_check(),
-     cs.stale_cast_late = true, observe(), is(cast(), QD_GUARD_KILL_STALE))
-CASE(late_stale_cast_spares_corosync_if_membership_was_answered, voting, cs.stale_cast_late = true,
-     no_kill())
+CASE(stale_cast_spares_corosync_if_membership_has_a_grant, stale, announce_and_check(),
+     withdrawal_passes(), is(guard.counted.common, N1))
 
 /* ---- A cast that corosync executed late ---- */
 
@@ -97,21 +135,20 @@ static void late(void)
 	no_kill();
 }
 
-CASE(late_cast_kills_corosync_after_two_intervals, late,
-     killed_at(now + 2 * INTERVAL, QD_GUARD_KILL_LATE))
-CASE(late_cast_spares_corosync_once_delivered, late, now += 2 * INTERVAL,
-     cs.late_cast_in_flight = false, no_kill())
-CASE(late_cast_spares_corosync_during_sync_phase, late, now += 2 * INTERVAL, cs.syncing = true,
+#define withdrawn_at(at_ms) (verdict_at(at_ms, QD_GUARD_VOTE), is(guard.vote.cast, false))
+
+CASE(late_cast_is_withdrawn_after_two_intervals, late, withdrawn_at(now + 2 * INTERVAL))
+CASE(withdrawal_of_late_cast_is_repeated_in_each_interval, late, withdrawn_at(now + 2 * INTERVAL),
+     withdrawn_at(now + INTERVAL))
+CASE(late_cast_stays_once_delivered, late, now += 2 * INTERVAL, cs.late_cast_in_flight = false,
      no_kill())
-CASE(late_cast_spares_corosync_while_stalled, late, now += 2 * INTERVAL, cs.stalled = true,
-     no_kill())
-CASE(late_cast_spares_corosync_if_new_cast_passes, late, now += 2 * INTERVAL, cast_passes())
+CASE(late_cast_stays_during_sync_phase, late, now += 2 * INTERVAL, cs.syncing = true, no_kill())
 CASE(late_cast_deadline_restarts_after_stall, late, cs.stalled = true, no_kill(), now += 30,
-     cs.stalled = false, killed_at(now + 2 * INTERVAL, QD_GUARD_KILL_LATE))
-CASE(late_cast_deadline_restarts_with_new_cast, late, now += 30, cast_passes(),
-     killed_at(now + 2 * INTERVAL, QD_GUARD_KILL_LATE))
-CASE(late_cast_deadline_does_not_restart_with_withdrawal, late, now += 30, withdraw(),
-     killed_at(now - 30 + 2 * INTERVAL, QD_GUARD_KILL_LATE))
+     cs.stalled = false, withdrawn_at(now + 2 * INTERVAL))
+CASE(late_cast_deadline_does_not_restart_with_new_cast, late, now += 30, cast_passes(),
+     withdrawn_at(now - 30 + 2 * INTERVAL))
+CASE(no_cast_passes_while_late_cast_lingers, late, withdrawn_at(now + 2 * INTERVAL),
+     is(cast(), QD_GUARD_NOTHING))
 
 /* ---- A stalled corosync ---- */
 

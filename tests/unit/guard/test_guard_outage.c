@@ -159,31 +159,12 @@ TEST(deadline_stays_if_no_cast_would_pass, overdue)
 	is(leave(), QD_GUARD_KILL_EXPIRED);
 }
 
-TEST(deadline_stays_in_cluster_of_one_node, alone)
-{
-	nodes_set(N1);
-	announce_outage_mode();
-	assert_true(has_outage_grant());
-	assert_false(qd_guard_unrivaled(&guard, &params));
-}
-
-TEST(late_cast_kills_corosync_of_last_node_unless_it_casts_again, overdue)
+TEST(stale_cast_spares_corosync_of_last_node, overdue)
 {
 	cs.stalled = false;
-	cs.stale_cast_late = true;
+	cs.stale_cast = true;
 	begin_sync(N1);
-	is(withdraw(), QD_GUARD_KILL_STALE);
-	cast_passes();
-}
-
-TEST(new_cast_covers_no_late_cast_if_the_vote_has_a_deadline, survivor)
-{
-	params.keeps_vote_deadline = true;
-	cast_passes();
-	accept_vote();
-	cs.stale_cast_late = true;
-	begin_sync(N1);
-	is(cast(), QD_GUARD_KILL_STALE);
+	is(withdraw(), QD_GUARD_VOTE);
 }
 
 /* ---- Fencing ---- */

@@ -491,6 +491,15 @@ TEST(path_timeout_is_explained_from_the_record_of_the_master, pair)
 	has(text, "fenced, though perhaps not powered off,");
 }
 
+TEST(lost_storage_explains_the_silence_of_a_member, pair)
+{
+	heartbeats_until(100, 2);
+	put(105, 1, "storage-lost", 2);
+	put(107, 1, "node-timed-out", 2);
+	assert_causes(1, "disk-access");
+	has(text, "By 22:15:05, the services on n2 had lost their storage too.");
+}
+
 TEST(partition_explains_a_node_that_pacemaker_has_fenced_on_its_own, pair)
 {
 	membership(100, 1, 1, true);
@@ -709,7 +718,9 @@ TEST(node_that_had_the_disk_until_it_failed_is_not_part_of_the_outage, pair)
 /* n1 and n2 lose the disk together with n3, and enter outage mode once corosync has dropped n3. */
 static void link_to_n3_and_the_disk_fails(bool n3_loses_the_disk)
 {
-	for (uint8_t id = 1; id <= (n3_loses_the_disk ? 3 : 2); id++)
+	const uint8_t last = n3_loses_the_disk ? 3 : 2;
+
+	for (uint8_t id = 1; id <= last; id++)
 		put(id == 3 ? 102 : 100, id, "disk-hangs", id);
 	membership(108, 1, 3, true);
 	membership(108, 2, 3, true);

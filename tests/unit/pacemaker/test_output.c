@@ -86,6 +86,19 @@ static struct pacemaker_cluster cluster_as_received(const char *xml)
 	return survey.cluster;
 }
 
+/* A daemon of release 1.0.0 reads the first 26 numbers, and may still run after an upgrade. */
+TEST(survey_begins_with_the_members_of_the_previous_release)
+{
+	const struct survey survey = { .state = SURVEY_RUNNING,
+				       .needs_quorum = true,
+				       .only_fence_qdisk = true };
+	char text[256];
+
+	survey_format(&survey, text, sizeof(text));
+	text[52] = '\0';
+	assert_string_equal(text, "4 0 0 0 0 0 0 0 0 0 0 0 0 1 0 0 0 0 0 0 0 0 0 0 0 1 ");
+}
+
 TEST(daemon_learns_whether_pacemaker_ignores_quorum)
 {
 	assert_true(cluster_as_received(POLICY("ignore")).ignores_quorum);

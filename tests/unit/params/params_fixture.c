@@ -32,7 +32,7 @@ void cluster(uint32_t nodes)
 	config.min_score = config.reboot = config.allow_kill = config.master_wins =
 		config.outage_mode = QD_UNSET;
 	config.self_fence_on_timeout = QD_UNSET;
-	config.wait_for_last = config.startup_fence_delay_ms = QD_UNSET;
+	config.wait_for_last = config.death_proofs = config.startup_fence_delay_ms = QD_UNSET;
 	config.token_ms = config.expected_votes = config.fence_delay_ms = QD_UNSET;
 	config.two_node = config.quorum_dev_poll_ms = config.totem.consensus = QD_UNSET;
 	config.quorumd_line = 7;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the timing constraints and value ranges in qdiskd/core/params/params.c.
- * See qdisk-protocol(7), "Timeouts".
+ * See doc/protocol.txt, "Timeouts".
  */
 #include "params_fixture.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of the default values in qdiskd/core/params/params.c and
- * qdiskd/core/params/corosync_checks.c, with and without a running corosync. See qdisk-protocol(7),
+ * qdiskd/core/params/corosync_checks.c, with and without a running corosync. See doc/protocol.txt,
  * "Timeouts".
  */
 #include "params_fixture.h"
@@ -329,6 +329,18 @@ TEST(larger_cluster_has_startup_wait_but_no_outage_mode_whatever_the_timings, th
 	assert_false(params.outage_mode);
 }
 
+TEST(lost_storage_has_a_timeout_unless_path_timeout_is_configured, two)
+{
+	assert_accepted();
+	is(params.storage_timeout_ms, 150000);
+	config.path_timeout_ms = QD_NEVER;
+	assert_accepted();
+	is(params.storage_timeout_ms, 0);
+	config.path_timeout_ms = 600000;
+	assert_accepted();
+	is(params.storage_timeout_ms, 0);
+}
+
 TEST(explicit_timings_tolerate_a_lost_path_only_without_allow_kill, two)
 {
 	resembles_the_guide();
@@ -344,6 +356,11 @@ TEST(explicit_timings_tolerate_a_lost_path_only_without_allow_kill, two)
 CASE(corosync_conf_has_a_startup_wait_unless_it_is_turned_off, two,
      config.corosync_conf_only = true, assert_accepted(), is(params.startup_fence_delay_ms, 300000),
      config.startup_fence_delay_ms = 0, assert_accepted(), is(params.startup_fence_delay_ms, 0))
+CASE(death_proofs_are_on_unless_they_are_turned_off, two, assert_accepted(),
+     is(params.death_proofs, true), config.corosync_conf_only = true, assert_accepted(),
+     is(params.death_proofs, true), config.death_proofs = 0, assert_accepted(),
+     is(params.death_proofs, false))
+
 CASE(wait_for_last_is_the_default_only_without_cluster_conf, two, assert_accepted(),
      is(params.wait_for_last, false), config.corosync_conf_only = true, assert_accepted(),
      is(params.wait_for_last, true), config.wait_for_last = 0, assert_accepted(),

@@ -11,6 +11,7 @@ struct rules m;
 
 void reset_record(void)
 {
+	memset(m.orders, 0, sizeof(m.orders));
 	memset(m.logged, 0, sizeof(m.logged));
 	memset(m.logmsg, 0, sizeof(m.logmsg));
 	m.votes[0] = m.votes[1] = m.liveness_msgs[0] = m.liveness_msgs[1] = 0;
@@ -220,6 +221,17 @@ static void cman_eviction_done(const struct qd_action *a)
 	m.slot[a->node - 1].block = a->block;
 }
 
+static void order_done(const struct qd_action *a)
+{
+	m.orders[a->fence.task]++;
+	m.order = a->fence;
+	if (a->fence.task != QD_TASK_METHODS && a->fence.task != QD_TASK_REQUEST)
+		return;
+	m.fences++;
+	m.fenced |= qd_bit(a->node);
+	m.fenced_incarnation = peer_state(a->node)->op.attempt.incarnation;
+}
+
 static void action_done(const struct qd_action *a)
 {
 	switch (a->type) {
@@ -251,10 +263,15 @@ static void action_done(const struct qd_action *a)
 		m.kills++;
 		m.killed |= qd_bit(a->node);
 		break;
+	case QD_ACT_ASK_POWER:
+		m.power_queries++;
+		break;
+	case QD_ACT_END_WAIT:
+		m.wait_ends++;
+		m.wait_end = *a;
+		break;
 	case QD_ACT_FENCE:
-		m.fences++;
-		m.fenced |= qd_bit(a->node);
-		m.fenced_incarnation = a->incarnation;
+		order_done(a);
 		break;
 	case QD_ACT_PET:
 		m.pets++;
@@ -280,6 +297,7 @@ static void step(enum qd_input_type event, uint64_t after_ms)
 	m.in.tick = m.in.tick && event == QD_INPUT_CYCLE;
 	m.in.now_ms = m.tick_ms + after_ms;
 	m.in.wall_s = m.in.now_ms / 1000;
+	m.in.cs.membership_count += !qd_ring_id_equal(m.in.cs.ring, m.s.cs.ring);
 	m.in.slots = m.slot;
 	m.in.disk_slots = m.s.params.nodes;
 	qd_slots_apply_notices(m.slot_bytes, m.s.params.nodes, m.slot);
@@ -354,10 +372,18 @@ void event(enum qd_input_type event, uint64_t after_ms)
 
 void fencing_ends(uint32_t node, uint64_t incarnation, enum qd_fence_result result)
 {
-	m.in.fenced_node = node;
-	m.in.fenced_incarnation = incarnation;
-	m.in.fenced = result;
-	step(QD_INPUT_FENCE_RESULT, 50);
+	struct qd_fence_op *op = &peer_state(node ? node : QD_NODE_MAX)->op;
+
+	m.in.fence =
+		(struct qd_fence_event){ .kind = op->task ? QD_FENCE_TASK_ENDED : QD_FENCE_REPORTED,
+					 .node = node,
+					 .result = result,
+					 .began_ms = m.first_hand ? m.tick_ms : 0,
+					 .incarnation = incarnation };
+	if (m.confirmed)
+		m.in.fence.kind = QD_FENCE_CONFIRMED;
+	op->attempt.second_hand = !m.first_hand;
+	step(QD_INPUT_FENCE_EVENT, 50);
 }
 
 void tick(void)

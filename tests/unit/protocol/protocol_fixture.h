@@ -11,7 +11,7 @@
 
 /**
  * Timings in milliseconds or cycles, for a token timeout of 3 seconds. tko is smaller than the
- * default to keep the tests short. See qdisk-protocol(7), "Timeouts".
+ * default to keep the tests short. See doc/protocol.txt, "Timeouts".
  */
 enum {
 	INTERVAL = 200,

@@ -25,7 +25,8 @@ struct rules {
 	bool votes_unanswered; /* corosync does not answer vote requests */
 	bool stays_quorate;  /* the quorate flag is frozen, as if a withdrawal were not delivered */
 	bool evictions_lost; /* writes to the slots of CMAN peers do not reach the disk */
-	bool unregister_stuck; /* corosync ignores the request to unregister */
+	bool unregister_stuck;	    /* corosync ignores the request to unregister */
+	bool first_hand, confirmed; /* what fencing_ends() reports, if it is a success */
 	/* Actions since the last reset. The kills of the local corosync are never reset. */
 	unsigned logged[QD_LOGMSG_COUNT];	  /* number of log messages of each type */
 	struct qd_logmsg logmsg[QD_LOGMSG_COUNT]; /* the latest message of each type */
@@ -34,11 +35,15 @@ struct rules {
 		[2];	       /* liveness messages that report a working [0] or failed [1] disk */
 	int cast;	       /* the latest vote: 1 cast, 0 withdrawn, -1 none */
 	struct qd_action vote; /* the latest vote request; survives a reset */
-	struct qd_liveness_msg liveness_msg; /* the latest liveness message; survives a reset */
+	struct qd_liveness_msg liveness_msg;  /* the latest liveness message; survives a reset */
+	unsigned orders[QD_TASK_CONFIRM + 1]; /* number of QD_ACT_FENCE for each task */
+	struct qd_fence_order order;	      /* the latest of them; survives a reset */
 	qd_mask evicted, killed, fenced;
 	unsigned evictions;	 /* notices that were new or changed when this node wrote them */
 	unsigned cman_evictions; /* writes to the slots of CMAN peers */
 	unsigned kills, fences, pets, own_writes, unregisters, local_corosync_kills;
+	unsigned power_queries, wait_ends;  /* these two are never reset */
+	struct qd_action wait_end;	    /* the latest QD_ACT_END_WAIT */
 	struct qd_eviction_notice eviction; /* the latest of those notices; survives a reset */
 	uint64_t fenced_incarnation; /* target of the latest fencing request; survives a reset */
 	int self_fence, exit;	     /* the reason and the exit status; -1 if not requested */
@@ -113,8 +118,14 @@ void event(enum qd_input_type event, uint64_t after_ms);
 /** Step with a timer input. */
 #define alarm_at(after_ms) event(QD_INPUT_TIMER, after_ms)
 
-/** Step: a fencing operation ends, 50 ms after the last tick. */
+/** The same, but the daemon does not take the time since its earlier steps for a pause. */
+#define runs_until(after_ms) (memset(&m.s.pause, 0, sizeof(m.s.pause)), alarm_at(after_ms))
+
+/** Step: 50 ms after the last tick, the node's task ends. If it has none, another program reports this. */
 void fencing_ends(uint32_t node, uint64_t incarnation, enum qd_fence_result result);
+
+/** Return the answer to a request that fence_qdisk makes now. */
+#define request(id) qd_fence_request(&m.s, id, m.in.now_ms, m.in.now_ms)
 
 /** Advance the clock to the next tick and let the peers write, without a step. */
 void tick(void);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when a node bids for master, and which voting marks hold its bid back
- * (qdiskd/core/protocol/election.c). See qdisk-protocol(7), "Election". */
+ * (qdiskd/core/protocol/election.c). See doc/protocol.txt, "Election". */
 #include "protocol_scene.h"
 
 /* ---- Bids ---- */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how a bidder becomes master, conflicts between two masters, and handover at shutdown
- * (qdiskd/core/protocol/election.c). See qdisk-protocol(7), "Election". */
+ * (qdiskd/core/protocol/election.c). See doc/protocol.txt, "Election". */
 #include "protocol_scene.h"
 
 /* ---- Becoming master ---- */

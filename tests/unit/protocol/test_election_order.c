@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests which bid a node acknowledges (qdiskd/core/protocol/election.c): the order of bidders, and
- * bids from another partition. See qdisk-protocol(7), "Election".
+ * bids from another partition. See doc/protocol.txt, "Election".
  */
 #include "protocol_scene.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which nodes the master includes in its quorate set, and how quickly it updates the set
- * after a membership change (qdiskd/core/protocol/election.c). See qdisk-protocol(7), "Election".
+ * after a membership change (qdiskd/core/protocol/election.c). See doc/protocol.txt, "Election".
  * */
 #include "protocol_scene.h"
 

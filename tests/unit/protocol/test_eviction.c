@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which peers a master evicts, when it does so, and what the eviction contains
- * (qdiskd/core/protocol/eviction.c). See qdisk-protocol(7), "Failure detection" and "Evictions". */
+ * (qdiskd/core/protocol/eviction.c). See doc/protocol.txt, "Failure detection" and "Evictions". */
 #include "protocol_scene.h"
 
 static void corrupt(uint32_t id)
@@ -278,7 +278,7 @@ TEST(notice_for_new_incarnation_is_adopted_after_false_fencing_without_eviction,
 {
 	m.s.role = QD_STATE_RUN;
 	peer_is_master(2, 7);
-	m.in.confirmed = true;
+	m.confirmed = true;
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	cycle();
 	assert_true(peer_state(3)->survived_fencing);

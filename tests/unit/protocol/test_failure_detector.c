@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests the failure detector (qdiskd/core/protocol/failure_detector.c): what counts as a sign of
- * life, and when a peer is declared dead. See qdisk-protocol(7), "Failure detection".
+ * life, and when a peer is declared dead. See doc/protocol.txt, "Failure detection".
  */
 #include "protocol_scene.h"
 

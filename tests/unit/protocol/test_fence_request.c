@@ -1,70 +1,158 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Tests fencing on request, the fencing delays, and when an administrator may confirm that a node is
- * off (qdiskd/core/protocol/fence.c). See qdisk-protocol(7), "Fencing". */
+/* Tests the answers to fence_qdisk, the fencing delays, and when an administrator may confirm that a node
+ * is off. See include/qd_fencing.h. The victim is node 3. */
 #include "protocol_scene.h"
 
-/* ---- Fencing on request ---- */
+enum { NEXT_ONE = 0xBEEF, N1 = 1, N1_N2 = 3, ALL = 7 };
 
-static void ask(uint32_t id)
+#define answers(status) is(request(3), QD_FENCE_STATUS_##status)
+
+/* ---- Who runs the methods ---- */
+
+CASE(caller_runs_the_methods_on_the_master, master, answers(ALLOWED), cycles(3),
+     is(m.fences + m.evictions, 0))
+CASE(caller_runs_the_methods_on_a_follower, follower, answers(ALLOWED))
+CASE(caller_waits_for_the_running_methods, master_fencing_node_3, answers(IN_PROGRESS),
+     assert_true(written()->ext.flags &QD_EXT_RUNS_METHODS),
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED), answers(ALLOWED))
+CASE(running_node_is_evicted_before_the_caller_reports_its_success, master, answers(ALLOWED),
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC), answers(IN_PROGRESS), cycle(),
+     assert_true(m.eviction.cut_off), answers(FABRIC_FENCED))
+
+TEST(forbidden_request_is_rejected_with_its_reason, master)
 {
-	m.in.fenced_node = id;
-	event(QD_INPUT_FENCE_REQUEST, 60);
-}
-
-CASE(fence_request_evicts_and_fences_live_peer_in_next_cycle, master,
-     is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_ALLOWED), ask(3),
-     is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_IN_PROGRESS), cycle(), is(m.evicted, qd_bit(3)),
-     is(m.fenced, qd_bit(3)), is(m.fenced_incarnation, PEER_INCARNATION(3)))
-
-/* Node 1 loses the master role before it has served the request, and is later elected again. */
-TEST(request_lapses_with_the_master_role, master)
-{
-	ask(3);
-	m.s.role = QD_STATE_RUN;
-	cycle();
-	m.acking = qd_bit(2) | qd_bit(3);
-	cycles(TKO + UPGRADE_WAIT + MASTER_WAIT);
-	assert_int_equal(m.s.role, QD_STATE_MASTER);
-	assert_int_equal(m.evictions, 0);
-	stop_heartbeats(3, TKO + 2);
-	assert_int_equal(m.logged[QD_LOGMSG_FENCE_START], 1);
-	assert_int_equal(m.fences, 1);
-}
-
-/* A node that was never seen running is not evicted, so only the agents act. */
-CASE(fence_request_only_runs_agents_for_peer_never_seen_running, master,
-     m.heartbeating &= ~qd_bit(3), peer_state(3)->heartbeat_seen = false, ask(3), cycle(),
-     is(m.fences, 1), is(m.evictions, 0))
-
-TEST(forbidden_fence_request_is_rejected_with_reason, master)
-{
-	assert_int_equal(qd_fence_check(&m.s, 1), QD_FENCE_STATUS_SELF);
-	assert_int_equal(qd_fence_check(&m.s, 0), QD_FENCE_STATUS_NO_SUCH_NODE);
-	assert_int_equal(qd_fence_check(&m.s, 64), QD_FENCE_STATUS_NO_SUCH_NODE);
-	peer_state(2)->block_valid = false;
-	assert_int_equal(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_UNSEEN);
-	peer_state(3)->fence_op = QD_FENCE_OP_UNDEFINED;
-	assert_int_equal(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_UNDEFINED);
+	is(request(1), QD_FENCE_STATUS_SELF);
+	is(request(0), QD_FENCE_STATUS_NO_SUCH_NODE);
+	is(request(64), QD_FENCE_STATUS_NO_SUCH_NODE);
 	m.s.cs.quorate = false;
-	assert_int_equal(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_NO_QUORUM);
+	answers(NO_QUORUM);
+	m.s.means.no_methods = qd_bit(3);
+	answers(UNDEFINED);
 	m.s.params.fencing = false;
-	assert_int_equal(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_OFF);
+	answers(OFF);
 }
 
-CASE(follower_rejects_fence_request, follower,
-     is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_NOT_MASTER), ask(3), cycles(3),
-     is(m.fences + m.evictions, 0), m.s.master = 0,
-     is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_NO_MASTER))
-
-TEST(follower_reports_progress_of_fencing_by_master, follower)
+static void master_runs_the_methods(void)
 {
+	follower();
 	stop_heartbeats(3, TKO);
 	evict(3, 1, PEER_INCARNATION(3));
+	peer(1)->ext.flags |= QD_EXT_RUNS_METHODS;
 	cycle();
-	assert_int_equal(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_MASTER_FENCES);
-	evict_as_fenced(3, 1);
+	answers(MASTER_FENCES);
+	peer(1)->ext.flags &= ~(uint32_t)QD_EXT_RUNS_METHODS;
+}
+
+static void notice_records_a_cut_off(void)
+{
+	const struct qd_eviction_notice notice = { .victim = 3,
+						   .incarnation = PEER_INCARNATION(3),
+						   .reported_fenced = true,
+						   .cut_off = true };
+
+	(void)qd_notice_encode(&notice, m.slot_bytes[0]);
+}
+
+CASE(follower_adopts_the_success_of_the_master, master_runs_the_methods, evict_as_fenced(3, 1),
+     cycle(), answers(DONE))
+CASE(follower_does_not_repeat_the_script_of_the_master, master_runs_the_methods,
+     notice_records_a_cut_off(), cycle(), answers(FABRIC_FENCED))
+CASE(follower_runs_the_methods_that_the_master_does_not, master_runs_the_methods, cycle(),
+     answers(ALLOWED))
+
+TEST(operation_waits_for_the_caller_that_has_begun_first, master)
+{
+	answers(ALLOWED);
+	stop_heartbeats(3, 3 * TKO);
+	is(m.logged[QD_LOGMSG_FENCE_JOINED], 1);
+	is(m.fences, 0);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED);
+	is(m.fences, 1);
+}
+
+/* ---- A reboot instead of fencing ---- */
+
+static void requested(void)
+{
+	master();
+	answers(ALLOWED);
+}
+
+static void restarts(uint32_t flags, unsigned heartbeats)
+{
+	writes_again(NEXT_ONE);
+	peer(3)->ext.flags = flags;
+	peer(3)->ext.heartbeat_seq = 1;
+	cycles(heartbeats);
+}
+
+CASE(reboot_satisfies_the_request_once_heartbeats_confirm_it, requested, restarts(QD_EXT_BOOTED, 1),
+     answers(PERHAPS_REBOOTED), cycles(TKO_UP + 2), answers(REBOOTED), answers(REBOOTED))
+CASE(reboot_does_not_count_once_the_new_incarnation_is_silent, requested,
+     restarts(QD_EXT_BOOTED, 5), peer_state(3)->timed_out = true, answers(ALLOWED))
+CASE(daemon_restart_does_not_satisfy_the_request, requested, restarts(0, 5), answers(ALLOWED))
+CASE(reboot_counts_only_until_resources_may_have_started, requested,
+     restarts(QD_EXT_BOOTED, 5000 / INTERVAL), answers(ALLOWED))
+CASE(reboot_does_not_satisfy_a_later_request, master, restarts(QD_EXT_BOOTED, 5), answers(ALLOWED),
+     answers(ALLOWED))
+CASE(request_is_forgotten_once_the_node_is_fenced, requested,
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), restarts(QD_EXT_BOOTED, 5),
+     answers(ALLOWED))
+
+/* The machine may have run for days without qdiskd. */
+CASE(first_start_after_a_clean_stop_does_not_satisfy_the_request, master,
+     peers_are(qd_bit(3), QD_STATE_NONE), cycle(), answers(ALLOWED), restarts(QD_EXT_BOOTED, 5),
+     answers(ALLOWED))
+CASE(reported_success_is_not_credited_to_the_next_incarnation, requested, restarts(0, 5),
+     fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), assert_false(peer_state(3)->fenced))
+
+/* ---- Fenced nodes that return without qdiskd ---- */
+
+static void members_become(qd_mask members)
+{
+	membership_changes(m.in.cs.ring.seq + 1, members);
+	cycles(3);
+}
+
+/* The node has booted and joined, but its qdiskd starts only after the request. */
+CASE(late_start_of_qdiskd_does_not_satisfy_the_request, master, stop_heartbeats(3, 2),
+     members_become(ALL), answers(ALLOWED), restarts(QD_EXT_BOOTED, 5), answers(ALLOWED))
+
+TEST(request_that_is_repeated_after_the_rejoin_is_satisfied_by_the_reboot, requested)
+{
+	const uint64_t requested_ms = m.in.now_ms;
+
+	stop_heartbeats(3, 2);
+	members_become(ALL);
+	is(qd_fence_request(&m.s, 3, requested_ms, m.in.now_ms), QD_FENCE_STATUS_ALLOWED);
+	m.heartbeating |= qd_bit(3);
+	restarts(QD_EXT_BOOTED, TKO_UP + 3);
+	answers(REBOOTED);
+}
+
+#define is_current() qd_fencing_is_current(&m.s, 3, m.in.now_ms)
+
+CASE(fencing_counts_while_the_membership_only_shrinks, fenced, members_become(N1_N2), answers(DONE),
+     members_become(N1), assert_true(is_current()))
+CASE(node_that_has_returned_is_fenced_again, fenced, members_become(N1_N2), members_become(ALL),
+     members_become(N1_N2), answers(ALLOWED))
+CASE(return_before_corosync_has_dropped_the_node_is_noticed, fenced, members_become(ALL),
+     answers(ALLOWED))
+CASE(missed_membership_may_hide_a_return, fenced, m.in.cs.membership_count++, members_become(N1_N2),
+     answers(ALLOWED))
+CASE(joining_node_may_have_seen_a_return, fenced, members_become(N1), members_become(N1_N2),
+     assert_false(is_current()))
+
+/* A second run of the slow methods would reset the node that has just rejoined. */
+TEST(slow_methods_answer_the_request_from_before_the_return_but_no_later_one, master_fencing_node_3)
+{
+	const uint64_t requested_ms = m.in.now_ms;
+
 	cycle();
-	assert_int_equal(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_DONE);
+	members_become(ALL);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FABRIC);
+	is(qd_fence_request(&m.s, 3, requested_ms, m.in.now_ms), QD_FENCE_STATUS_FABRIC_FENCED);
+	answers(ALLOWED);
 }
 
 TEST(every_fence_status_has_text)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests what a node does when its own heartbeats stop (qdiskd/core/protocol/step.c and
  * qdiskd/core/protocol/own_slot.c): withdraw_timeout, heartbeat_timeout, resuming after a stall,
- * and the next incarnation. See qdisk-protocol(7), "Timeouts" and "Local slot". */
+ * and the next incarnation. See doc/protocol.txt, "Timeouts" and "Local slot". */
 #include "protocol_scene.h"
 
 /* ---- withdraw_timeout ---- */
@@ -139,7 +139,7 @@ CASE(write_completing_after_heartbeat_timeout_does_not_save_incarnation, followe
      write_done(HEARTBEAT_TIMEOUT), is(m.s.self.incarnation, NEXT_INCARNATION),
      assert_false(m.s.self.has_heartbeat), is(m.votes[1], 0))
 CASE(node_self_fences_at_heartbeat_timeout_if_configured, follower,
-     m.s.params.self_fence_on_timeout = true, alarm_at(HEARTBEAT_TIMEOUT),
+     m.s.params.self_fence_on_timeout = true, runs_until(HEARTBEAT_TIMEOUT),
      is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
 
 TEST(node_quorate_without_disk_does_not_self_fence_at_heartbeat_timeout, follower)

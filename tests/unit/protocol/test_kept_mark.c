@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which voting marks do not expire, and who fences their nodes (qdiskd/core/protocol/kept_mark.c).
- * See qdisk-protocol(7), "Voting mark". */
+ * See doc/protocol.txt, "Voting mark". */
 #include "protocol_scene.h"
 
 /* Node 2 of three is alone, and node 3 has the vote in the view {1,3}. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests local liveness (qdiskd/core/protocol/liveness.c): liveness messages and acks, self-fencing
- * and the watchdog. See qdisk-protocol(7), "Failure detection" and "Self-fencing".
+ * and the watchdog. See doc/protocol.txt, "Failure detection" and "Self-fencing".
  */
 #include "protocol_scene.h"
 
@@ -122,46 +122,47 @@ CASE(corosync_traffic_does_not_postpone_withdrawal_if_peer_runs_outside, followe
 /* ---- Self-fencing ---- */
 
 CASE(node_self_fences_after_vote_lifetime_without_liveness_ack, follower_without_disk,
-     alarm_at(SELF_FENCE_DELAY - 1), is(m.self_fence, -1), alarm_at(SELF_FENCE_DELAY),
+     runs_until(SELF_FENCE_DELAY - 1), is(m.self_fence, -1), runs_until(SELF_FENCE_DELAY),
      is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
 
 TEST(node_does_not_self_fence_while_liveness_acks_arrive, follower_without_disk)
 {
 	for (uint64_t ms = HEARTBEAT_TIMEOUT; ms < 20 * SELF_FENCE_DELAY; ms += INTERVAL) {
 		m.in.cs.liveness_acked_ms = m.tick_ms + ms - INTERVAL;
-		alarm_at(ms);
+		runs_until(ms);
 	}
 	assert_int_equal(m.self_fence, -1);
 }
 
 CASE(node_does_not_self_fence_on_timeout_unless_configured, follower_without_disk,
-     m.s.params.self_fence_on_timeout = false, alarm_at(20 * SELF_FENCE_DELAY),
+     m.s.params.self_fence_on_timeout = false, runs_until(20 * SELF_FENCE_DELAY),
      is(m.self_fence, -1))
 CASE(node_self_fences_at_heartbeat_timeout_if_path_timeout_is_zero, follower_without_disk,
-     m.s.params.path_timeout_ms = 0, alarm_at(HEARTBEAT_TIMEOUT),
+     m.s.params.path_timeout_ms = 0, runs_until(HEARTBEAT_TIMEOUT),
      is(m.self_fence, QD_SELF_FENCE_HEARTBEAT))
 
 TEST(self_fence_deadline_schedules_wake_up, follower_without_disk)
 {
-	alarm_at(HEARTBEAT_TIMEOUT + 10); /* starts a new incarnation */
-	alarm_at(HEARTBEAT_TIMEOUT + 10 + WITHDRAW_TIMEOUT);
+	runs_until(HEARTBEAT_TIMEOUT + 10); /* starts a new incarnation */
+	runs_until(HEARTBEAT_TIMEOUT + 10 + WITHDRAW_TIMEOUT);
 	assert_int_equal(m.s.wake_ms, m.tick_ms + SELF_FENCE_DELAY);
 }
 
 /* The vote is withdrawn, but corosync still counts it. */
 CASE(node_self_fences_if_vote_is_still_counted_after_vote_lifetime, follower, alone_and_quorate(),
-     alarm_at(SELF_FENCE_DELAY - 1), is(m.self_fence, -1), alarm_at(SELF_FENCE_DELAY),
+     runs_until(SELF_FENCE_DELAY - 1), is(m.self_fence, -1), runs_until(SELF_FENCE_DELAY),
      is(m.self_fence, QD_SELF_FENCE_QUORATE))
 
 CASE(node_that_rejoins_kills_its_corosync_instead_of_self_fencing, follower,
      m.s.params.rejoins = true, m.s.params.self_fence_on_timeout = false, alone_and_quorate(),
-     alarm_at(SELF_FENCE_DELAY), is(m.self_fence, -1), is(m.local_corosync_kills, 1))
+     runs_until(SELF_FENCE_DELAY), is(m.self_fence, -1), is(m.local_corosync_kills, 1))
 CASE(io_timeout_asks_for_self_fencing_if_vote_is_still_counted, follower, m.s.params.rejoins = true,
-     m.s.params.self_fence_on_timeout = true, alone_and_quorate(), alarm_at(SELF_FENCE_DELAY),
+     m.s.params.self_fence_on_timeout = true, alone_and_quorate(), runs_until(SELF_FENCE_DELAY),
      is(m.self_fence, QD_SELF_FENCE_QUORATE))
 
 CASE(longer_vote_lifetime_does_not_apply_before_it_is_read_back, follower, alone_and_quorate(),
-     m.s.params.token_ms *= 2, alarm_at(SELF_FENCE_DELAY), is(m.self_fence, QD_SELF_FENCE_QUORATE))
+     m.s.params.token_ms *= 2, runs_until(SELF_FENCE_DELAY),
+     is(m.self_fence, QD_SELF_FENCE_QUORATE))
 
 /* Corosync already counts a fourth node. The daemon adopts the new configuration only when a
  * read completes, and this read hangs. */
@@ -174,7 +175,7 @@ TEST(added_node_does_not_cause_self_fence_while_disk_hangs, follower)
 	m.in.cs.view = 15;
 	for (uint64_t ms = HEARTBEAT_TIMEOUT; ms < 2 * SELF_FENCE_DELAY; ms += INTERVAL) {
 		m.in.cs.liveness_acked_ms = m.tick_ms + ms - INTERVAL;
-		alarm_at(ms);
+		runs_until(ms);
 	}
 	assert_int_equal(m.self_fence, -1);
 }
@@ -182,15 +183,15 @@ TEST(added_node_does_not_cause_self_fence_while_disk_hangs, follower)
 /* The quorum has dropped since the last heartbeat, so corosync no longer needs the quorum disk,
  * and a peer acknowledges this node's liveness. */
 CASE(node_quorate_without_disk_keeps_running_while_liveness_acks_arrive, follower,
-     alone_and_quorate(), m.in.cs.quorum = 1, alarm_at(SELF_FENCE_DELAY - INTERVAL),
-     m.in.cs.liveness_acked_ms = m.tick_ms + SELF_FENCE_DELAY, alarm_at(SELF_FENCE_DELAY + 1),
+     alone_and_quorate(), m.in.cs.quorum = 1, runs_until(SELF_FENCE_DELAY - INTERVAL),
+     m.in.cs.liveness_acked_ms = m.tick_ms + SELF_FENCE_DELAY, runs_until(SELF_FENCE_DELAY + 1),
      is(m.self_fence, -1))
 
 /* Corosync reports the new quorum and the quorate flag separately. */
 CASE(raised_quorum_delays_self_fence_by_one_interval, follower, alone_and_quorate(),
      m.in.cs.quorum = 1, m.in.cs.liveness_acked_ms = m.tick_ms + SELF_FENCE_DELAY - INTERVAL,
-     alarm_at(SELF_FENCE_DELAY), m.in.cs.quorum = 3, alarm_at(SELF_FENCE_DELAY + 1),
-     is(m.self_fence, -1), alarm_at(SELF_FENCE_DELAY + 1 + INTERVAL),
+     runs_until(SELF_FENCE_DELAY), m.in.cs.quorum = 3, runs_until(SELF_FENCE_DELAY + 1),
+     is(m.self_fence, -1), runs_until(SELF_FENCE_DELAY + 1 + INTERVAL),
      is(m.self_fence, QD_SELF_FENCE_QUORATE))
 
 /* ---- The watchdog ---- */

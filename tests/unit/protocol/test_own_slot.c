@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests what a node writes to its own slot, and how it reacts to finding anything else there
- * (qdiskd/core/protocol/own_slot.c). See qdisk-protocol(7), "Local slot". */
+ * (qdiskd/core/protocol/own_slot.c). See doc/protocol.txt, "Local slot". */
 #include "protocol_scene.h"
 
 /* ---- The block ---- */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which partition keeps the master role after a network failure
- * (qdiskd/core/protocol/partition.c). See qdisk-protocol(7), "Partitions". */
+ * (qdiskd/core/protocol/partition.c). See doc/protocol.txt, "Partitions". */
 #include "protocol_scene.h"
 
 #define FENCES	QD_EXT_CAN_FENCE
@@ -58,6 +58,38 @@ static uint32_t winner_of_pair(uint32_t master_finds, uint32_t follower_finds)
 	separates(qd_bit(1));
 	is(m.cast, m.s.role == QD_STATE_MASTER);
 	return m.s.role == QD_STATE_MASTER ? 1 : written()->ext.successor;
+}
+
+/* ---- The test of the traffic ---- */
+
+TEST(block_asks_for_tests_only_while_a_test_message_is_overdue, master)
+{
+	m.in.cs.test_sent_ms = m.tick_ms + m.s.params.timings.interval_ms;
+	cycle();
+	is(written()->flags, 0);
+	cycle();
+	is(written()->flags, QD_BLOCK_TEST_PENDING);
+	assert_false(qd_traffic_test_wanted(&m.s));
+	m.in.cs.test_sent_ms = 0;
+	cycle();
+	is(written()->flags, 0);
+}
+
+TEST(traffic_is_tested_while_a_member_asks, master)
+{
+	assert_false(qd_traffic_test_wanted(&m.s));
+	peer(3)->flags = QD_BLOCK_TEST_PENDING;
+	cycle();
+	assert_true(qd_traffic_test_wanted(&m.s));
+	separates(qd_bit(1) | qd_bit(2));
+	assert_false(qd_traffic_test_wanted(&m.s));
+}
+
+TEST(traffic_is_tested_while_a_member_is_too_old_to_ask, master)
+{
+	m.in.cs.announced.old = qd_bit(2);
+	cycle();
+	assert_true(qd_traffic_test_wanted(&m.s));
 }
 
 /* ---- The probes ---- */
@@ -280,8 +312,7 @@ static void winner(void)
 
 static void fencing_is_requested(void)
 {
-	m.in.fenced_node = 2;
-	event(QD_INPUT_FENCE_REQUEST, 50);
+	is(request(2), QD_FENCE_STATUS_ALLOWED);
 	cycle();
 }
 
@@ -318,6 +349,26 @@ static void quorum_is_lost(void)
 	cycles(2 + 1000 / INTERVAL);
 }
 
+/* Return true if the loser of a partition still reports its services after it has lost quorum. */
+static bool loser_serves(bool needs_quorum)
+{
+	master_of_pair();
+	m.in.fencing.means =
+		(struct qd_fence_means){ .joined = true, .needs_quorum = needs_quorum };
+	traffic_stalls();
+	finds(1, SERVING);
+	finds(2, FENCES);
+	separates(qd_bit(1));
+	quorum_is_lost();
+	return (written()->ext.flags & QD_EXT_SERVING) != 0;
+}
+
+TEST(loss_of_quorum_ends_the_services_unless_pacemaker_ignores_it)
+{
+	assert_false(loser_serves(/* needs_quorum */ true));
+	assert_true(loser_serves(/* needs_quorum */ false));
+}
+
 TEST(vote_is_withdrawn_and_requests_are_refused_when_the_turn_is_over, pacemaker_does_not_fence)
 {
 	cycles(TURN_CYCLES - 1);
@@ -325,7 +376,7 @@ TEST(vote_is_withdrawn_and_requests_are_refused_when_the_turn_is_over, pacemaker
 	cycles(3);
 	is(m.cast, 0);
 	is(m.s.vote.reason, QD_REASON_TURN_OVER);
-	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_TURN_OVER);
+	is(request(2), QD_FENCE_STATUS_TURN_OVER);
 	cycles(20);
 	is(m.s.role, QD_STATE_MASTER); /* corosync still reports quorum */
 	quorum_is_lost();
@@ -384,7 +435,6 @@ TEST(node_that_has_restarted_in_another_partition_is_not_evicted_before_its_agen
 	peer(2)->incarnation++;
 	cycles(TKO_UP + 3);
 	fencing_is_requested();
-	is(m.fences, 1);
 	is(m.evictions, 0);
 }
 
@@ -394,9 +444,9 @@ TEST(master_waits_for_its_agent_before_it_steps_down, pacemaker_does_not_fence)
 	cycles(TURN_CYCLES + 2);
 	is(m.cast, 1);
 	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_FAILED);
-	fencing_is_requested();
+	cycle();
+	is(request(2), QD_FENCE_STATUS_TURN_OVER);
 	quorum_is_lost();
-	is(m.fences, 1);
 	is(written()->ext.successor, 2);
 }
 

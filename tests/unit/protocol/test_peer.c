@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how heartbeats and missed updates are counted, and when a peer is up or has timed out
- * (qdiskd/core/protocol/peer.c). See qdisk-protocol(7), "Peer states". */
+ * (qdiskd/core/protocol/peer.c). See doc/protocol.txt, "Peer states". */
 #include "protocol_scene.h"
 
 /* ---- Up ---- */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests how a peer's state changes for reasons other than missed heartbeats: a new incarnation,
  * an unreadable slot, an eviction, or a leftover block (qdiskd/core/protocol/peer.c). See
- * qdisk-protocol(7), "Peer states". */
+ * doc/protocol.txt, "Peer states". */
 #include "protocol_scene.h"
 
 static void corrupt(uint32_t id, bool is)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when a node steps down for a higher-ranked one, resumes, or reboots because of its score
- * (qdiskd/core/protocol/rank.c). See qdisk-protocol(7), "Score". */
+ * (qdiskd/core/protocol/rank.c). See doc/protocol.txt, "Score". */
 #include "protocol_scene.h"
 
 enum { SETTLE = 10 }; /* intervals for which both ranks must be stable */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the scheduling of heuristics and the score that results from them
- * (qdiskd/core/protocol/score.c). No program is run. See qdisk-protocol(7), "Heuristics". */
+ * (qdiskd/core/protocol/score.c). No program is run. See doc/protocol.txt, "Heuristics". */
 #include <stdio.h>
 
 #include "protocol_fixture.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests the clean shutdown (qdiskd/core/protocol/shutdown.c): withdraw the vote, unregister the
- * quorum device, write the shutdown record, and exit. See qdisk-protocol(7), "Shutdown".
+ * quorum device, write the shutdown record, and exit. See doc/protocol.txt, "Shutdown".
  */
 #include "protocol_scene.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the startup of a daemon: the initial cycles, the waits after a restart of corosync, and
- * the voting mark and quorum that it takes over from its slot. See qdisk-protocol(7), "Startup" and
+ * the voting mark and quorum that it takes over from its slot. See doc/protocol.txt, "Startup" and
  * "Restarted corosync". */
 #include "protocol_scene.h"
 
@@ -32,6 +32,10 @@ CASE(startup_stays_in_state_none_without_corosync, fresh, m.in.cs.connected = fa
 CASE(startup_waits_until_active_peers_know_this_node, fresh, peers_are(4, QD_STATE_RUN),
      peer_ring(3, 8, 4), peer(3)->online = 4, cycles(3 * TKO), is(written()->state, QD_STATE_INIT),
      is(m.s.vote.reason, QD_REASON_NODE_LIST_MISMATCH), peer(3)->online = 6, cycles(3),
+     is(written()->state, QD_STATE_RUN))
+CASE(startup_does_not_wait_for_a_silent_peer_that_is_configured_with_this_node, fresh,
+     peers_are(4, QD_STATE_RUN), peer_ring(3, 8, 4), peer(3)->online = 4, peer(3)->ext.nodes = 7,
+     cycles(3 * TKO), is(written()->state, QD_STATE_INIT), stop_heartbeats(3, 1000 / INTERVAL + 3),
      is(written()->state, QD_STATE_RUN))
 CASE(startup_also_waits_for_unaware_peer_in_state_none, fresh, peers_are(4, QD_STATE_NONE),
      peer_ring(3, 8, 4), peer(3)->online = 4, cycles(3 * TKO), is(written()->state, QD_STATE_INIT),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests the record of the last quorate membership, and the wait of a starting partition
- * (qdiskd/core/protocol/startup_wait.c). See qdisk-protocol(7), "Startup wait". */
+ * (qdiskd/core/protocol/startup_wait.c). See doc/protocol.txt, "Startup wait". */
 #include "protocol_scene.h"
 
 enum { N1 = 1, N2 = 2, N3 = 4 };
@@ -59,7 +59,7 @@ TEST(outdated_node_neither_votes_nor_bids_nor_fences, outdated)
 	is(m.s.role, QD_STATE_NONE);
 	is(m.s.vote.reason, QD_REASON_STARTUP_WAIT);
 	is(m.votes[1] + m.fences + m.evictions + m.logged[QD_LOGMSG_BID], 0);
-	is(qd_fence_check(&m.s, 1), QD_FENCE_STATUS_NO_MASTER);
+	is(request(1), QD_FENCE_STATUS_NO_QUORUM);
 	assert_true(qd_peer_awaited(&m.s, 1));
 }
 
@@ -143,6 +143,7 @@ static void has_shut_down(uint32_t id)
 
 static void is_confirmed(uint32_t id)
 {
+	m.confirmed = true;
 	fencing_ends(id, peer(id)->incarnation, QD_FENCE_SUCCESS);
 }
 
@@ -190,12 +191,58 @@ CASE(confirmation_covers_only_the_named_node, starting, is_confirmed(1), is(awai
 CASE(confirmation_ends_with_a_new_daemon_of_the_peer, starting, is_confirmed(1),
      peer(1)->incarnation++, cycle(), is(awaited(), N1 | N3))
 CASE(confirmation_does_not_count_while_pacemaker_has_forgotten_it, starting, is_confirmed(1),
-     m.in.fencing.forgotten = N1, is_confirmed(3), cycles(LONG), is(awaited(), N1),
-     m.in.fencing.forgotten = 0, assert_runs())
+     m.in.fencing.means.unclean = N1, is_confirmed(3), cycles(LONG), is(awaited(), N1),
+     m.in.fencing.means.unclean = 0, assert_runs())
 CASE(forgotten_confirmation_begins_no_second_wait, starting, is_confirmed(1), is_confirmed(3),
-     m.in.fencing.forgotten = N1, assert_runs())
-CASE(confirmation_ends_with_corosync, starting, is_confirmed(1), corosync_restarts_alone(), cycle(),
-     is(awaited(), N1 | N3))
+     m.in.fencing.means.unclean = N1, assert_runs())
+CASE(confirmation_survives_a_restart_of_corosync, starting, is_confirmed(1),
+     corosync_restarts_alone(), cycle(), is(awaited(), N3))
+CASE(confirmation_ends_when_the_peer_is_a_member, starting, is_confirmed(1),
+     inquorate_with(N1 | N2), cycle(), corosync_restarts_alone(), cycle(), is(awaited(), N1 | N3))
+CASE(fencing_ends_with_corosync, starting, fencing_ends(1, peer(1)->incarnation, QD_FENCE_SUCCESS),
+     is(awaited(), N3), corosync_restarts_alone(), cycle(), is(awaited(), N1 | N3))
+CASE(fencing_before_the_first_membership_counts, starting, inquorate_with(0), cycle(),
+     fencing_ends(1, peer(1)->incarnation, QD_FENCE_SUCCESS), corosync_restarts_alone(), cycle(),
+     is(awaited(), N3))
+
+CASE(only_an_administrator_may_run_the_methods_for_an_awaited_node, starting,
+     is(request(1), QD_FENCE_STATUS_NO_QUORUM), m.s.means.needs_quorum = true,
+     is(request(1), QD_FENCE_STATUS_ALLOWED))
+
+TEST(news_of_an_awaited_node_counts_once_the_controller_knows_of_it, starting)
+{
+	const struct qd_fence_report report = { m.tick_ms, m.tick_ms, m.tick_ms };
+
+	m.in.fencing.means = (struct qd_fence_means){ .asks_pacemaker = true,
+						      .has_cib = true,
+						      .joined = true,
+						      .current = true,
+						      .unclean = N1 | N3 };
+	qd_hear_of_fencing(&m.s, &(struct qd_fence_news){ .node = 1, .report = report });
+	cycles(2);
+	is(m.orders[QD_TASK_JUDGE], 0);
+	m.in.fencing.means.unclean = N3;
+	cycle();
+	is(m.orders[QD_TASK_JUDGE], 1);
+	fencing_ends(1, peer(1)->incarnation, QD_FENCE_SUCCESS);
+	is(awaited(), N3);
+}
+
+TEST(confirmation_is_repeated_to_a_pacemaker_that_has_restarted, starting)
+{
+	is_confirmed(1);
+	m.in.fencing.means = (struct qd_fence_means){
+		.has_cib = true, .joined = true, .current = true, .unclean = N1 | N3
+	};
+	corosync_restarts_alone();
+	cycles(3);
+	is(awaited(), N1 | N3);
+	is(m.orders[QD_TASK_CONFIRM], 1);
+	m.in.fencing.means.unclean = N3;
+	cycle();
+	is(awaited(), N3);
+}
+
 CASE(acceptance_of_the_data_ends_with_corosync, outdated, event(QD_INPUT_ACCEPT_OUTDATED, 50),
      corosync_restarts_alone(), cycle(), is(m.s.starting.newer, N1))
 CASE(member_that_has_left_for_a_newer_membership_makes_no_majority, starting,
@@ -247,7 +294,7 @@ static void last_node(void)
 
 static void pacemaker_starts(void)
 {
-	m.in.fencing.pacemaker_starts = true;
+	m.in.fencing.pacemaker_starts = m.in.fencing.means.has_cib = true;
 	cycles(2);
 	m.in.cs.quorate = !awaited();
 	m.in.fencing.pacemaker_starts = false;

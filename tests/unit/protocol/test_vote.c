@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when a node casts, holds and withdraws the vote, with and without master_wins
- * (qdiskd/core/protocol/vote.c). See qdisk-protocol(7), "Vote". */
+ * (qdiskd/core/protocol/vote.c). See doc/protocol.txt, "Vote". */
 #include "protocol_scene.h"
 
 /* ---- Casting and withdrawing ---- */
@@ -33,8 +33,10 @@ CASE(vote_is_withdrawn_outside_quorate_set, follower, peer(1)->quorate_set = 5, 
 /* The vote is withdrawn in the same step in which the node loses its eligibility. */
 CASE(legacy_27_vote_is_withdrawn_immediately_on_leaving_quorate_set, follower,
      peer(1)->quorate_set = 5, tick_and_read(), is(m.votes[0], 1))
-CASE(vote_is_withdrawn_if_master_records_other_ring_id, follower, peer_ring(1, 77, 7), cycle(),
+CASE(vote_is_withdrawn_if_master_records_other_ring_id, follower, peer_ring(1, 77, 5), cycle(),
      is(m.cast, 0), is(m.s.vote.reason, QD_REASON_OTHER_PARTITION))
+CASE(vote_is_held_if_master_records_the_next_membership_first, follower, peer_ring(1, 77, 3),
+     cycle(), is(m.votes[0], 0), is(m.s.vote.state, QD_VOTE_HELD))
 CASE(vote_under_cman_master_depends_only_on_quorate_set, follower, peer(1)->has_ext = false,
      memset(&peer(1)->ext, 0, sizeof(peer(1)->ext)), cycles(2), is(m.cast, 1), is(m.votes[0], 0))
 CASE(vote_is_withdrawn_with_two_masters, follower, peer_is_master(3, 7), cycle(), is(m.cast, 0),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests the vote with which a node answers a membership change (qdiskd/core/protocol/vote.c): when
- * it casts, when it withdraws, and how long it lets corosync wait. See qdisk-protocol(7), "Vote".
+ * it casts, when it withdraws, and how long it lets corosync wait. See doc/protocol.txt, "Vote".
  */
 #include "protocol_scene.h"
 

@@ -2,7 +2,7 @@
 /*
  * Tests that slow I/O has no effect on the vote until withdraw_timeout
  * (qdiskd/core/protocol/vote.c). The vote stays unchanged, or is cast if this node has a recent
- * heartbeat. See qdisk-protocol(7), "Vote".
+ * heartbeat. See doc/protocol.txt, "Vote".
  */
 #include "protocol_scene.h"
 

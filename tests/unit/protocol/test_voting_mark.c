@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests when this node's voting mark is set and cleared, and which view it records
- * (qdiskd/core/guard/). See qdisk-protocol(7), "Voting mark". */
+ * (qdiskd/core/guard/). See doc/protocol.txt, "Voting mark". */
 #include "protocol_scene.h"
 
 /* Remove this node from the quorate set, and run until it has withdrawn and written a block. */

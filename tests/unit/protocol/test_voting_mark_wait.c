@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests which voting marks of peers block a takeover, and for how long (qdiskd/core/guard/peers.c).
- * See qdisk-protocol(7), "Voting mark". */
+ * See doc/protocol.txt, "Voting mark". */
 #include "protocol_scene.h"
 
 /* Node 2 of three has been a follower, and is now alone. The mark of a member would never block. */

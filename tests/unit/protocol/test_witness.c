@@ -10,7 +10,7 @@ static struct qd_fence_news news;
 static void operation_begins(void)
 {
 	cycles(20 * SECOND);
-	news = (struct qd_fence_news){ .node = 3, .began_after_ms = m.tick_ms };
+	news = (struct qd_fence_news){ .node = 3, .report.began_after_ms = m.tick_ms };
 	cycles(2);
 	reset_record();
 }
@@ -29,7 +29,7 @@ static void as_follower(void)
 
 static void success_is_heard(void)
 {
-	news.heard_ms = m.tick_ms + 50;
+	news.report.heard_ms = m.tick_ms + 50;
 	qd_hear_of_fencing(&m.s, &news);
 }
 
@@ -92,7 +92,7 @@ TEST(survivor_that_ignores_the_notice_is_fenced_again_only_by_a_changed_device, 
 
 TEST(reset_after_own_success_shows_that_it_was_false, master_fencing_node_3)
 {
-	m.in.first_hand = true;
+	m.first_hand = true;
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	cycle();
 	resets_itself();
@@ -101,15 +101,15 @@ TEST(reset_after_own_success_shows_that_it_was_false, master_fencing_node_3)
 }
 
 CASE(wrong_confirmation_resets_a_node_but_blames_no_device, as_master,
-     peer(3)->ext.flags |= QD_EXT_WAS_QUORATE, cycle(), news.confirmed = true, success_is_heard(),
-     cycles(4), is_told_to_reset(), is(m.s.distrusted, 0))
+     peer(3)->ext.flags |= QD_EXT_WAS_QUORATE, cycle(), news.kind = QD_NEWS_CONFIRMED,
+     success_is_heard(), cycles(4), is_told_to_reset(), is(m.s.distrusted, 0))
 
 /* ---- No healthy node is reset, and no honest device is blamed ---- */
 
-CASE(confirmation_spares_a_node_that_has_never_been_quorate, as_master, news.confirmed = true,
+CASE(confirmation_spares_a_node_that_has_never_been_quorate, as_master,
+     news.kind = QD_NEWS_CONFIRMED, success_is_heard(), is_left_alone())
+CASE(news_with_an_unknown_start_is_ignored, as_master, news.report.began_after_ms = 0,
      success_is_heard(), is_left_alone())
-CASE(news_with_an_unknown_start_is_ignored, as_master, news.began_after_ms = 0, success_is_heard(),
-     is_left_alone())
 
 static void boots(void)
 {
@@ -121,15 +121,17 @@ static void boots(void)
 CASE(node_that_has_booted_during_the_operation_is_spared, as_master, boots(), cycles(200 * SECOND),
      success_is_heard(), is_left_alone())
 CASE(node_that_has_booted_just_before_the_operation_is_spared, as_master, boots(),
-     news.began_after_ms = m.tick_ms + 1, cycle(), success_is_heard(), is_left_alone())
+     news.report.began_after_ms = m.tick_ms + 1, cycle(), success_is_heard(), is_left_alone())
 CASE(node_that_boots_after_the_success_is_spared, as_master, success_is_heard(),
      stop_heartbeats(3, 3), m.heartbeating |= N3, boots(), is_left_alone())
 CASE(fencer_that_has_just_started_may_have_missed_the_start, as_master,
-     news.listening_ms = news.began_after_ms - 1000, success_is_heard(), is_left_alone())
+     news.listening_ms = news.report.began_after_ms - 1000, success_is_heard(), is_left_alone())
 CASE(fencer_that_has_just_met_another_may_have_missed_the_start, as_master,
-     m.s.membership.grown_ms = news.began_after_ms - 1000, success_is_heard(), is_left_alone())
+     m.s.membership.grown_ms = news.report.began_after_ms - 1000, success_is_heard(),
+     is_left_alone())
 CASE(old_incarnation_predates_any_operation, as_master, cycles(120 * SECOND),
-     news.listening_ms = news.began_after_ms, success_is_heard(), cycles(2), is_told_to_reset())
+     news.listening_ms = news.report.began_after_ms, success_is_heard(), cycles(2),
+     is_told_to_reset())
 CASE(heartbeat_at_the_first_read_may_precede_the_loss_of_power, as_master, success_is_heard(),
      cycle(), stop_heartbeats(3, SECOND), is(m.evictions, 0), is(m.s.distrusted, 0))
 CASE(single_late_write_blames_no_device, as_master, success_is_heard(), cycles(2),
@@ -139,6 +141,48 @@ CASE(reset_before_the_success_blames_no_device, as_master, resets_itself(), succ
 CASE(success_from_before_a_return_blames_no_device, master_fencing_node_3,
      fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS), m.heartbeating |= N3,
      writes_again(PEER_INCARNATION(3)), cycles(4), is(m.s.distrusted, 0))
+
+/* ---- A doubt does not spare a node that may run services ---- */
+
+static void hosts(void)
+{
+	peer(3)->ext.flags |= QD_EXT_PACEMAKER | QD_EXT_WAS_QUORATE;
+	cycle();
+}
+
+static void is_reset_without_blame(void)
+{
+	cycles(4);
+	is_told_to_reset();
+	is(m.s.distrusted, 0);
+}
+
+CASE(host_is_reset_although_the_start_is_unknown, as_master, hosts(),
+     news.report.began_after_ms = 0, success_is_heard(), is_reset_without_blame())
+CASE(host_is_reset_although_the_fencers_have_just_met, as_follower, hosts(),
+     m.s.membership.grown_ms = news.report.began_after_ms - 1000, success_is_heard(),
+     is_reset_without_blame())
+CASE(host_is_reset_although_its_qdiskd_has_restarted, as_master, hosts(),
+     peer(3)->incarnation = 0xBEEF, cycles(2), success_is_heard(), cycles(2),
+     is(m.eviction.incarnation, 0xBEEF), assert_true(m.eviction.reported_fenced))
+
+static void boots_and_hosts(void)
+{
+	peer(3)->ext.heartbeat_seq = 0;
+	boots();
+	hosts();
+}
+
+CASE(host_that_has_booted_during_the_operation_is_spared, as_master, boots_and_hosts(),
+     cycles(200 * SECOND), success_is_heard(), is_left_alone())
+CASE(host_that_has_booted_just_before_the_operation_is_spared, as_master, boots_and_hosts(),
+     cycles(4 * SECOND), news.report.began_after_ms = m.tick_ms, cycle(), success_is_heard(),
+     is_left_alone())
+CASE(host_that_has_booted_is_spared_if_the_start_is_unknown, as_master, boots_and_hosts(),
+     cycles(60 * SECOND), news.report.began_after_ms = 0, success_is_heard(), is_left_alone())
+CASE(host_that_has_booted_some_seconds_before_the_operation_is_reset, as_master, boots_and_hosts(),
+     cycles(7 * SECOND), news.report.began_after_ms = m.tick_ms, cycle(), success_is_heard(),
+     cycles(2), assert_true(m.eviction.reported_fenced))
 
 /* This node has had no disk while the peer booted and restarted its qdiskd. */
 TEST(survivor_that_may_have_booted_unseen_is_spared, as_master)
@@ -152,6 +196,14 @@ TEST(survivor_that_may_have_booted_unseen_is_spared, as_master)
 	assert_false(qd_peer_evicted(peer_state(3)));
 }
 
+/* ---- What proves a device ---- */
+
+CASE(silence_during_the_operation_proves_the_device, as_master, stop_heartbeats(3, 3),
+     success_is_heard(), cycles(SECOND), assert_true(peer_state(3)->witness.stopped_by_device))
+CASE(fencing_of_a_dead_node_proves_no_device, as_master, stop_heartbeats(3, 3),
+     news.report.began_after_ms = m.tick_ms, success_is_heard(), cycles(SECOND),
+     assert_false(peer_state(3)->witness.stopped_by_device))
+
 /* ---- A distrusted device ---- */
 
 static void distrusted(void)
@@ -163,7 +215,8 @@ static void distrusted(void)
 CASE(real_fencing_restores_the_trust, distrusted, stop_heartbeats(3, 3), success_is_heard(),
      cycles(SECOND), is(m.s.distrusted, 0), is(m.logged[QD_LOGMSG_FENCE_TRUSTED], 1))
 CASE(fencing_of_a_dead_node_does_not_restore_the_trust, distrusted, stop_heartbeats(3, 3),
-     news.began_after_ms = m.tick_ms, success_is_heard(), cycles(SECOND), is(m.s.distrusted, N3))
+     news.report.began_after_ms = m.tick_ms, success_is_heard(), cycles(SECOND),
+     is(m.s.distrusted, N3))
 CASE(reset_does_not_restore_the_trust, distrusted, resets_itself(), cycles(3), success_is_heard(),
      cycles(SECOND), is(m.s.distrusted, N3))
 CASE(silence_after_the_success_does_not_restore_the_trust, distrusted, success_is_heard(),
@@ -188,7 +241,7 @@ TEST(success_that_the_disk_cannot_check_waits_for_a_confirmation, master_fencing
 	is(m.logged[QD_LOGMSG_FENCE_UNPROVEN], 1);
 	assert_false(peer_fenced(peer_state(3)));
 	is(m.fences, 1);
-	m.in.confirmed = true;
+	m.confirmed = true;
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_DONE);
 }

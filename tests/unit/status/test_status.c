@@ -85,7 +85,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"restart\":null,\"restart_risk\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
 		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
 		"\"result\":\"success\",\"age_ms\":1200},\"cycles\":1234,\"late_ticks\":1,"
-		"\"uptime_ms\":12345}";
+		"\"uptime_ms\":12345,\"fence_proofs\":[]}";
 	json_object *o = request_json("status");
 
 	assert_string_equal(json_object_to_json_string_ext(
@@ -154,7 +154,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->unused_slots_fail = s->storage.in_cib = true;
 	s->restart_required = false;
 	s->traffic_stalled = s->links_unknown = true;
-	s->has_guests = true;
+	s->has_guests = s->uses_proofs = true;
 	s->node_count = QD_NODE_MAX;
 	s->heuristic_count = QD_HEURISTICS_MAX;
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
@@ -164,6 +164,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 		s->node[i].degraded = true;
 		s->node[i].guests = QD_GUESTS_UNMANAGED;
 		s->node[i].fencing.state = STATUS_FENCING_RUNS;
+		s->node[i].proof.state = STATUS_BY_FENCING;
 		s->node[i].waiting = false;
 		s->node[i].stepped_down = true;
 		s->node[i].timeout = STATUS_TIMEOUT_SELF_FENCE;

@@ -537,6 +537,23 @@ TEST(timeout_names_the_command_and_is_not_hidden_by_a_window, setup)
 	assert_shows("Reason: new switch\n");
 }
 
+TEST(lost_storage_is_critical_and_replaces_the_promise, setup)
+{
+	two_nodes();
+	snapshot.fences = true;
+	snapshot.storage_lost = qd_bit(2);
+	assert_shows("HAS SERVICES WITHOUT STORAGE on n2.");
+	assert_shows(
+		"  ! the services on n2 have lost their storage: reads of a block device hang");
+	assert_shows("n2 has no access");
+	assert_does_not_show("will be fenced");
+	snapshot.node[1].timeout = STATUS_TIMEOUT_STORAGE;
+	assert_shows("  ! n2 will be fenced after the default path_timeout or sooner");
+	snapshot.storage_lost = snapshot.storage_fails = qd_bit(1);
+	strcpy(snapshot.lost_device, "/dev/sdb");
+	assert_shows("  ! the services on n1 have lost their storage: reads of /dev/sdb fail");
+}
+
 TEST(member_that_is_halfway_to_its_timeout_prevents_a_promise, setup)
 {
 	two_nodes();
@@ -573,4 +590,18 @@ TEST(prediction_shows_the_whole_name_of_a_node, setup)
 	(void)snprintf(snapshot.node[0].name, sizeof(snapshot.node[0].name),
 		       "database-1.example.com");
 	assert_shows("\ndatabase-1.example.com (master)\n                  n2 keeps quorum");
+}
+
+TEST(last_proof_of_each_fence_device_is_shown_and_its_lack_is_no_problem, setup)
+{
+	all_healthy();
+	assert_does_not_show("PROVEN");
+	snapshot.node[0].proof.state = STATUS_UNPROVEN;
+	snapshot.node[1].proof = (struct status_proof){ STATUS_BY_DRILL, 1700000000 };
+	snapshot.node[2].proof = (struct status_proof){ STATUS_BY_FENCING, 1700086400 };
+	assert_shows("\nFENCE DEVICES LAST PROVEN\n"
+		     "n1                not proven; see 'qdisk-tool drill --help'\n"
+		     "n2                2023-11-14 22:13, by a drill\n"
+		     "n3                2023-11-15 22:13, by a real fencing\n");
+	has(reply, "\"problems\": []");
 }

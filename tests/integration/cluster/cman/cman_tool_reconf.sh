@@ -100,7 +100,7 @@ totem_config_version_is_used_until_file_is_regenerated() {
 	never_lost_quorum 1 2 "$since"
 }
 # corosync on node 2 has just restarted. Adding a node before vote_expiry_wait has passed (7 s with
-# these timings) would cause a loss of quorum. See qdisk-protocol(7), "Restarted corosync".
+# these timings) would cause a loss of quorum. See doc/protocol.txt, "Restarted corosync".
 corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt 8000 ]; }
 node_is_added_without_downtime() {
 	local since n

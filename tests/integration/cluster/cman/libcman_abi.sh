@@ -59,10 +59,10 @@ int main(void)
 }
 END
 compiles() { $cc -Wall -Wextra -Werror "$@" -Iinclude -c -o "$dir/old.o" "$dir/old.c"; }
-for standard in gnu89 gnu99 gnu17; do check header_compiles_as_$standard compiles -std=$standard; done
+for standard in gnu89 gnu99 gnu17 gnu2x; do check header_compiles_as_$standard compiles -std=$standard; done
 # The header must compile on its own, even in strict modes that hide nonstandard declarations.
 header_is_enough() { echo '#include <libcman.h>' | $cc -Wall -Wextra -pedantic -Werror "$@" -Iinclude -c -x c -o "$dir/x.o" -; }
-for standard in c89 c99 gnu17; do check header_needs_no_other_in_$standard header_is_enough -std=$standard; done
+for standard in c89 c99 gnu17 c2x; do check header_needs_no_other_in_$standard header_is_enough -std=$standard; done
 if echo 'int x;' | $cc -x c++ -c -o "$dir/x.o" - 2> /dev/null; then
 	check header_compiles_as_c++ compiles -x c++
 else

@@ -391,7 +391,7 @@ add_with_pcs_removes_expected_votes() {
 	add_succeeds
 	grep -qE '^pcs quorum device add timeout=6200 sync_timeout=3000 model qdisk label=rig uuid=[-0-9a-f]{36} --force$' "$RIG_ST/manager.log"
 	refute grep 'valid model' "$RIG_ST/output"
-	refute grep outage_mode "$RIG_ST/n2/corosync.conf"	# the CIB has storage fencing
+	refute grep outage_mode: "$RIG_ST/n2/corosync.conf"	# the CIB has storage fencing
 }
 
 # outage_mode_is on|off DEVICE_PARAMETERS...: each argument describes one fence device.

@@ -62,12 +62,12 @@ node_more() { counts 3 && page "Adding a node manually" && await 180 pacemaker_o
 pacemaker_forgot() { ! node_exec 1 timeout 30 cibadmin --query --scope nodes | grep -q n3; }
 token() {
 	local next=4000
-	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Changing the token timeout manually"; fi
+	if has 'token: 4000'; then next=3000 && edit 's/token: 4000/token: 3000/'; else page "Editing corosync.conf manually"; fi
 	await 15 token_is $next
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 timings() { if has upgrade_wait:; then edit '/upgrade_wait:/d'; else edit 's/^qdisk {/&\nupgrade_wait: 1/'; fi; }
-heuristic() { if has exec_link; then edit /exec_link/d; else page "Adding a heuristic manually"; fi; }
+heuristic() { if has exec_link; then edit /exec_link/d; else edit 's/^heuristics {/&\nexec_link: qdisk-link eth0/'; fi; }
 votes() { if has $'\n\t*votes: 1'; then page "Letting corosync calculate the votes"; else edit 's/^\t\tmodel: .*/&\n\t\tvotes: 1/; s/^quorum {/&\n\texpected_votes: '$(($(nodes | wc -w) + 1))/; fi; }
 label() { mkqdisk_in 1 -y --overwrite -c "$1" -l "$2" > "$RIG_ST/mkqdisk.out" 2>&1; }
 # Relabel the disk that is not in use, and switch to it.
@@ -157,7 +157,7 @@ play() {
 }
 
 # Wait until corosync no longer counts as recently restarted. Until then, adding a node would cause
-# a loss of quorum if qdiskd has restarted. See qdisk-protocol(7), "Restarted corosync".
+# a loss of quorum if qdiskd has restarted. See doc/protocol.txt, "Restarted corosync".
 wait_out_corosync_restart() { await $((6 * RIG_VOTE_EXPIRY_S)) corosync_restart_has_aged; }
 corosync_restart_has_aged() { [ "$(ms_between "$since" "$(rig_now)")" -gt $((2 * CONF_VOTE_EXPIRY_MS)) ]; }
 cluster_runs() {
@@ -196,7 +196,7 @@ reinstalling_a_node_keeps_quorum() {
 	node_reinstalled
 	never_lost_quorum 1 "$since"
 }
-host_renamed() { page "Changing a host name" && program; }
+host_renamed() { node_exec 2 sh -c 'echo db2 > /etc/hostname && hostname db2' && program; }
 renaming_a_host_causes_no_disruption() { play host_renamed; }
 # A node that was removed from the cluster is still on, but runs no qdiskd.
 # shellcheck disable=SC2317	# called by page_follow
@@ -223,13 +223,18 @@ longer_timeouts_cause_no_disruption() {
 	play page "Allowing for a slow disk"
 	await 30 status_is 1 .timings.interval_ms 400
 }
+second_link_is_connected() {
+	node_exec 1 corosync-cfgtool -s | sed -n '/^LINK ID 1/,$p' | grep -qE 'nodeid: +2:\s+connected'
+}
 address() {
 	node_exec 2 sh -c "echo 1 > /proc/sys/net/ipv4/conf/eth0/promote_secondaries; ip addr add $RIG_NET.22/24 dev eth0"
-	page "Changing the address of a node"
+	edit "s/ring0_addr: $RIG_NET.1$/&\nring1_addr: $RIG_NET.1/; s/ring0_addr: $RIG_NET.2$/&\nring1_addr: $RIG_NET.22/"
+	await 30 second_link_is_connected
+	edit /ring0_addr:/d
 	node_exec 2 ip addr del "$RIG_NET.2/24" dev eth0
 	nap 7	# longer than any token
 }
-# This must run last, because the tasks use only the first link. The example in the manual has two
+# This must run last, because the tasks use only the first link. It is written for two
 # nodes, but a random day may have ended with three.
 changing_a_node_address_causes_no_disruption() {
 	if has 'name: n3'; then play node_less; fi

@@ -9,32 +9,10 @@
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/lib/rig/watchdog.sh
 . "$RIG_DIR/watchdog.sh"
+# shellcheck source=tests/integration/cluster/configuration/package_hook.inc
+. "$(dirname "$0")/package_hook.inc"
 watchdog_needed
 cluster_enter "$@"
-hook=$(cd "$(dirname "$0")/../../../.." && pwd)/qdiskd/packages/qdisk-package-hook
-
-# The stand-in for systemctl reports a request by a file, and returns when that file is gone.
-systemctl_install() {
-	mkdir "$RIG_ST/bin"
-	cat > "$RIG_ST/bin/systemctl" <<-END
-		#!/bin/sh
-		[ "\$*" = "try-restart qdiskd.service" ] || exit 0
-		request=$RIG_ST/\$(uname -n)/restart
-		touch "\$request"
-		while [ -e "\$request" ]; do sleep 0.1; done
-	END
-	chmod 755 "$RIG_ST/bin/systemctl"
-}
-
-# hook_start NODE ACTION: start the hook. A policy-rc.d of the host is hidden from it.
-hook_start() {
-	# shellcheck disable=SC2016	# expands in the node
-	service_start hook "$1" unshare -m sh -c '[ ! -e /usr/sbin/policy-rc.d ] || mount --bind /dev/null /usr/sbin/policy-rc.d
-		PATH=$0:$PATH exec "$@"' "$RIG_ST/bin:$RIG_BUILD" "$hook" "$2"
-}
-restart_requested() { [ -e "$RIG_ST/n$1/restart" ]; }
-hook_has_decided() { restart_requested "$1" || service_ended hook "$1"; }
-hook_ends_with() { await 270 service_ended hook "$1" && [ "$(service_status hook "$1")" = "$2" ]; }
 
 all_agree() { two_agree; }
 

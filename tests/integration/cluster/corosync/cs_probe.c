@@ -18,6 +18,8 @@
  *	block			print the longest time spent in the adapter's calls, in us
  *	facts			print corosync's runtime configuration
  *	kill ID			kill corosync on another node
+ *	gather SEQ		end corosync's wait in the current ring, with SEQ added to its
+ *				sequence number
  *	unregister		unregister the quorum device
  *	end			kill the local corosync
  *	stop MS			stop the adapter, waiting at most MS, and exit
@@ -238,6 +240,16 @@ static void snapshot_print(void)
 	printf("%s\n", line);
 }
 
+static void wait_end(unsigned long seq_offset)
+{
+	struct qd_corosync s;
+
+	snapshot_get(&s);
+	s.ring.seq += seq_offset;
+	cs_end_wait(cs, s.ring, /* live */ 0);
+	printf("gather\n");
+}
+
 static bool command(char *line)
 {
 	char word[32] = "", rest[PROBE_LINE_MAX] = "";
@@ -270,6 +282,8 @@ static bool command(char *line)
 	} else if (strcmp(word, "kill") == 0) {
 		cs_kill_peer(cs, (uint32_t)strtoul(rest, NULL, 10), "cs_probe");
 		printf("kill\n");
+	} else if (strcmp(word, "gather") == 0) {
+		wait_end(strtoul(rest, NULL, 10));
 	} else if (strcmp(word, "unregister") == 0) {
 		cs_unregister(cs);
 		printf("unregister\n");

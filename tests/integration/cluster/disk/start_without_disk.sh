@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-3-Clause
 # start_without_disk.sh: check that a node that boots without its storage reports this without flooding the
 # log, keeps retrying, and starts as soon as the quorum disk appears. Also check what it reports about
-# an unsafe quorum disk file, and that a pair with outage_mode runs without the disk until it is back.
+# an unsafe quorum disk file, and that a cluster with outage_mode runs without the disk until it is back.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
@@ -205,6 +205,36 @@ late_daemon_without_disk_knows_that_its_peer_runs() {
 	refute log_grown 2 "entering outage mode" "$outages"
 }
 
+# ---- Three nodes with outage_mode
+
+has_consent() { status_is "$1" '"\(.vote.state) \(.vote.reason)"' "cast outage-mode"; }
+trio_starts_with_disk() { cluster_restore; }
+
+# The slots of n2 and n3 keep their shutdown records, which have no outage flag.
+minority_with_the_disk_yields_to_nodes_that_started_without_it() {
+	local n
+	for n in 3 2; do
+		qdiskd_stop $n
+		lun_path $n err rw
+		node_exec $n "$RIG_BUILD/qdiskd" -t -n 2> /dev/null
+		qdiskd_start $n
+		await 90 has_consent $n
+		node_exec $n test -e /var/lib/qdisk/diskless
+	done
+	since=$(rig_now)
+	rig_split 1 "2 3"
+	await $((3 * RIG_MEMBERSHIP_S)) node_blocked 1 1
+	await $((3 * RIG_MASTER_S)) status_is 1 .vote.reason peer-may-be-in-outage-mode
+	await $((3 * RIG_MEMBERSHIP_S)) nodes_quorate 2,3
+	never_lost_quorum 2 3 "$since"
+	assert_no_split_brain "$since"
+	rig_split "1 2 3"
+	lun_all ok
+	await $((3 * (30 + RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
+	qdiskd_stop 2
+	refute node_exec 2 test -e /var/lib/qdisk/diskless
+}
+
 cluster_start 2 label=rig
 scenario first_start_without_disk_exits_with_the_reason
 scenario later_starts_retry_in_one_process_and_log_once
@@ -225,6 +255,10 @@ if [ -c /dev/fuse ]; then
 	scenario why_does_not_deny_the_reboot
 	scenario pair_starts_while_disk_fails_and_refuses_other_disks
 	scenario late_daemon_without_disk_knows_that_its_peer_runs
+	rig_stop
+	cluster_start 3 label=rig lun=faulty votes=2 quorumd='outage_mode="1"'
+	scenario trio_starts_with_disk
+	scenario minority_with_the_disk_yields_to_nodes_that_started_without_it
 else
 	skip pair_without_disk "no /dev/fuse"
 fi

@@ -33,7 +33,7 @@ fence_resource_confine() {
 has_taken_over() { is_served && ! served_by "$last"; }
 fence_qdisk_runs() { node_exec 2 pgrep -x fence_qdisk > /dev/null; }
 
-master_retries_its_methods_without_waiting_for_itself() {
+master_and_fence_qdisk_retry_without_waiting_for_each_other() {
 	local attempts
 	fence_resource_confine
 	touch "$RIG_ST/power-broken"
@@ -46,8 +46,6 @@ master_retries_its_methods_without_waiting_for_itself() {
 	rm "$RIG_ST/power-broken"
 	await 180 has_taken_over
 	refute log_contains 1 "agent Pacemaker result: error"
-	refute log_contains 1 "Pacemaker is already fencing"
-	refute log_contains 1 "define a fence method"
 }
 
 # n1, the last node and the storage lose power. n1 returns, gets the disk first, and becomes master.
@@ -86,10 +84,10 @@ dead_majority_is_replaced_although_its_first_device_is_gone() {
 	majority_dies
 	await 90 advises 'check its fence devices.*fence-ack n2'
 	await 180 log_contains "$last" "no fence device of n1 answers"
-	refute log_contains "$last" "fencing node"
 	link_restore
-	await 240 node_on 2
+	steadily 45 refute log_contains "$last" "fencing node"
 	printf '%s\n' yes absolutely | node_exec "$last" qdisk-tool fence-ack n1 > "$RIG_ST/n$last/ack.out"
+	await 240 node_on 2
 	await 240 served_by "$last"
 }
 
@@ -116,7 +114,7 @@ dead_majority_is_replaced_through_devices_without_a_status_action() {
 	await 240 served_by "$last"
 }
 
-scenario_on conf "$last" master_retries_its_methods_without_waiting_for_itself
+scenario_on conf "$last" master_and_fence_qdisk_retry_without_waiting_for_each_other
 long_scenario_on conf "$last" follower_fences_a_node_that_the_master_has_never_seen
 long_scenario_on add 1 dead_majority_is_replaced_although_its_first_device_is_gone
 long_scenario_on add 1 dead_majority_is_replaced_through_devices_without_a_status_action

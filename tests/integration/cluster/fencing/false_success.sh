@@ -147,22 +147,21 @@ agent_that_exits_with_102_has_failed() {
 # obey its eviction. Sets master, victim and requester.
 request_begin() {
 	master=$(a_master) victim=$(others "$master")
-	local before
-	before=$(log_count "$master" "received a request to fence node n$victim")
 	qdiskd_freeze "$victim"
 	node_exec "$master" timeout 120 "$RIG_BUILD/fence_qdisk" -o reboot -n "n$victim" > "$RIG_ST/requester" 2>&1 &
 	requester=$!
-	await 30 log_grown "$master" "received a request to fence node n$victim" "$before"
+	await 30 test -e "$RIG_ST/hanging"
 }
 
-# The agent never ends, so only the victim's new incarnation can end the request.
+# The agent ends only when the file "hang" is gone, and then fails.
 agent_hangs() {
 	local n
 	for n in 1 2; do
 		# shellcheck disable=SC2016	# expanded by the agent
-		printf '#!/bin/sh\n# qdisk: standard fence agent\n[ "$1" != -o ] || exec fence_rig "$@"\nwhile [ -e %s/hang ]; do sleep 0.1; done\nexit 1\n' \
-			"$RIG_ST" | node_exec "$n" sh -c 'cat > /usr/sbin/fence_102'
+		printf '#!/bin/sh\n# qdisk: standard fence agent\n[ "$1" != -o ] || exec fence_rig "$@"\n: > %s/hanging\nwhile [ -e %s/hang ]; do sleep 0.1; done\nexit 1\n' \
+			"$RIG_ST" "$RIG_ST" | node_exec "$n" sh -c 'cat > /usr/sbin/fence_102'
 	done
+	rm -f "$RIG_ST/hanging"
 	: > "$RIG_ST/hang"
 }
 
@@ -171,9 +170,10 @@ daemon_restart_does_not_count_as_a_reboot() {
 	request_begin
 	qdiskd_kill "$victim"
 	qdiskd_start "$victim"
-	refute wait "$requester"
-	grep -q "qdiskd failed to fence the node" "$RIG_ST/requester"
+	steadily 3 kill -0 "$requester"
 	rm "$RIG_ST/hang"
+	refute wait "$requester"
+	grep -q "all fence methods have failed" "$RIG_ST/requester"
 	cluster_restore
 }
 
@@ -192,6 +192,40 @@ node_that_was_fenced_before_is_fenced_again_on_request() {
 	[ "$(fence_count "$victim" "$since")" = 2 ]
 }
 
+# The daemon would otherwise wait for the agent's report, for as long as an operation may take.
+# shellcheck disable=SC2016	# expanded inside the node
+interrupted_request_does_not_hold_up_the_daemon() {
+	local master victim
+	cluster_restore
+	configure broken
+	agent_hangs
+	master=$(a_master) victim=$(others "$master")
+	node_exec "$master" sh -c 'echo $$ > /run/requester; exec "$0" -n "$1"' "$RIG_BUILD/fence_qdisk" "n$victim" 2> /dev/null &
+	await 30 test -e "$RIG_ST/hanging"
+	node_exec "$master" sh -c 'kill "$(cat /run/requester)"'
+	refute wait $!
+	rm "$RIG_ST/hang"
+	conf_write
+	run "$master" qdisk-tool reload
+	node_power_cut "$victim"
+	await $((3 * RIG_MEMBERSHIP_S + 15)) is_fenced_since_the_start "$victim"
+}
+is_fenced_since_the_start() { [ "$(fence_count "$1" "$since")" != 0 ]; }
+
+# This scenario is the last: for five seconds, its reboot also answers any further request, which
+# qdiskd takes for a repetition.
+reboot_answers_the_request_when_its_agent_has_ended() {
+	cluster_restore
+	configure broken
+	agent_hangs
+	request_begin
+	node_power_cut "$victim"
+	cluster_restore
+	steadily 3 kill -0 "$requester"
+	rm "$RIG_ST/hang"
+	wait "$requester"
+}
+
 scenario_reset() {
 	rm -f "$RIG_ST"/{no-data-disk,hang}
 	touch "$RIG_ST"/key-n{1,2}
@@ -208,4 +242,6 @@ scenario device_that_reports_a_running_node_as_off_is_an_error_and_is_not_truste
 scenario agent_that_exits_with_102_has_failed
 scenario daemon_restart_does_not_count_as_a_reboot
 scenario node_that_was_fenced_before_is_fenced_again_on_request
+scenario interrupted_request_does_not_hold_up_the_daemon
+scenario reboot_answers_the_request_when_its_agent_has_ended
 tap_done

@@ -77,10 +77,10 @@ death_is_fenced_at_once_and_joined_by_pacemaker() {
 node_that_boots_by_itself_is_not_rebooted_again() {
 	local since
 	both_nodes_restore
-	since=$(log_count 2 "received a request to fence node n1")
+	since=$(log_count 2 "received a request to fence n1")
 	: > "$RIG_ST/power-broken"
 	node_power_cut 1
-	await 120 log_grown 2 "received a request to fence node n1" "$since"
+	await 120 log_grown 2 "received a request to fence n1" "$since"
 	echo "qdiskd pacemakerd" > "$RIG_ST/n1/services"
 	autostart 1
 	node_boot 1
@@ -96,12 +96,11 @@ living_node_is_fenced_on_demand() {
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
 	since=$(rig_now)
 	node_exec "$master" timeout 40 stonith_admin --reboot "n$victim" --timeout 30
-	log_contains "$master" "received a request to fence node n$victim"
+	log_contains "$master" "received a request to fence n$victim"
 	node_off "$victim"
 	[ "$(fence_count "$victim" "$since")" = 1 ]
 }
 
-# qdiskd on the other node is not allowed to fence, and the master does not fence itself.
 master_is_fenced_on_demand_and_once() {
 	local since master other
 	both_nodes_restore
@@ -151,14 +150,13 @@ node_that_has_returned_without_qdiskd_is_fenced_again() {
 }
 
 # pacemaker-fenced hangs on the surviving node, so qdiskd must use the methods in cluster.conf.
-hung_pacemaker_fencer_is_logged_and_bypassed() {
+hung_pacemaker_fencer_is_bypassed() {
 	local since
 	both_nodes_restore
 	node_exec 2 sh -c 'kill -STOP $(pidof pacemaker-fenced)'
 	since=$(rig_now)
 	node_power_cut 1
 	await $((3 * (RIG_MASTER_S + 10))) fenced_once 1 "$since"
-	log_contains 2 "Pacemaker did not report within 1500 ms"
 	node_exec 2 sh -c 'kill -CONT $(pidof pacemaker-fenced)'
 	await 180 resource_runs dummy 2
 }
@@ -240,23 +238,17 @@ fencing_of_previous_incarnation_does_not_count() {
 	await 30 log_contains "$master" "fence n$victim success"
 }
 
-# Pacemaker's device is fence_qdisk, but no node has a fence method, so Pacemaker and qdiskd would
-# wait for each other. qdiskd must reject Pacemaker's request immediately, whether the target is
-# alive or dead. The same setup works if fence methods are configured.
-circular_fence_request_is_rejected_immediately() {
-	local since master victim asked
+# Pacemaker's device is fence_qdisk, but no node has a fence method. qdiskd's request to Pacemaker must
+# then fail at once, instead of waiting for qdiskd.
+request_without_any_fence_method_fails_immediately() {
+	local master victim
 	both_nodes_restore
 	master=$(master_of 1) victim=$(others "$(master_of 1)")
-	asked=$(log_count "$master" "$CIRCLE")
-	since=$(rig_now)
 	node_power_cut "$victim"
-	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 10))) log_grown "$master" "$CIRCLE" "$asked"
-	await 30 log_contains "$master" "fence n$victim agent stonith_admin: exit status"
-	diag "told $(ms_between "$since" "$(rig_now)") ms after the power cut"
-	diag "$(grep -F "stonith_admin: exit status" "$RIG_ST/n$master/qdiskd.out" | tail -n 1)"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + 10))) log_contains "$master" "fence node n$victim failed"
+	refute node_exec "$master" timeout 10 fence_qdisk -n "n$victim"
 	check_reports "$master" "fence-circle"
 }
-CIRCLE="qdiskd and Pacemaker are asking each other to fence the node"
 check_reports() { node_exec "$1" timeout 20 "$RIG_BUILD/qdisk-tool" check 2>&1 | grep -q "^ERROR *$2: "; }
 
 # In outage mode, a node that stalls on the disk would keep its vote, and not report a new start.
@@ -266,14 +258,14 @@ scenario death_is_fenced_at_once_and_joined_by_pacemaker
 scenario_long living_node_is_fenced_on_demand
 scenario node_that_boots_by_itself_is_not_rebooted_again
 scenario node_that_has_returned_without_qdiskd_is_fenced_again
-scenario hung_pacemaker_fencer_is_logged_and_bypassed
+scenario hung_pacemaker_fencer_is_bypassed
 scenario master_is_fenced_on_demand_and_once
 scenario node_is_fenced_on_demand_while_no_daemon_runs
 conf_set fence=none
 conf_write
-if long_or_skip circular_fence_request_is_rejected_immediately; then
+if long_or_skip request_without_any_fence_method_fails_immediately; then
 	boot fence_qdisk
-	scenario circular_fence_request_is_rejected_immediately
+	scenario request_without_any_fence_method_fails_immediately
 fi
 # Use fully qualified names, as in a cluster.conf from CMAN. corosync and Pacemaker use short names.
 sed -i 's|clusternode name="n[12]|&.example.com|' "$RIG_ST"/n[12]/cluster.conf

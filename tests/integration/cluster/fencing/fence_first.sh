@@ -32,11 +32,13 @@ is_dc() { crm_mon_of "$1" | grep -q "Current DC: n$1"; }
 sightings() { grep -c 'controld.*Node n2 state is now member' "$RIG_ST/n1/pacemaker.log"; }
 sightings_exceed() { [ "$(sightings)" -gt "$1" ]; }
 
-# The Pacemaker of n1 sees n2 as a member, but gets no status from it before the cable fails.
-node_that_is_lost_while_pacemaker_joins_is_fenced() {
+# n2_is_lost_during_a_join COMMAND...: the Pacemaker of n1 sees n2 as a member, but gets no status from it
+# before the cable fails. The command runs before that Pacemaker starts.
+n2_is_lost_during_a_join() {
 	local before
 	pacemaker_stop 1
 	await 60 is_dc 2
+	"$@"
 	before=$(sightings)
 	controller_signal STOP
 	pacemaker_start 1
@@ -45,6 +47,9 @@ node_that_is_lost_while_pacemaker_joins_is_fenced() {
 	controller_signal CONT
 	service_moves_once
 }
+
+node_that_is_lost_while_pacemaker_joins_is_fenced() { n2_is_lost_during_a_join :; }
+node_without_qdiskd_that_is_lost_while_pacemaker_joins_is_fenced() { n2_is_lost_during_a_join qdiskd_stop 2; }
 
 was_switched_on() { grep -q ' on n2 ok$' "$RIG_ST/fence.log"; }
 
@@ -65,6 +70,16 @@ clean_stop_of_pacemaker_and_corosync_resets_no_node() {
 	await 60 nodes_quorate 1
 	steadily 10 power_requests_are ""
 	no_node_died "$since"
+}
+
+clean_stop_that_includes_qdiskd_resets_no_node() {
+	pacemaker_stop 2
+	qdiskd_stop 2
+	corosync_stop 2
+	await 60 served_by 1
+	await 60 nodes_quorate 1
+	steadily 10 power_requests_are ""
+	refute log_contains 1 "fenced first"
 }
 
 status_names_the_awaited_node() { tool 1 status > /dev/null || output_has "services have stopped on n2"; }
@@ -97,9 +112,11 @@ for kind in $KINDS; do
 	run 2 wrong_plug_and_pulled_cable_do_not_run_the_service_twice
 	run 2 node_that_is_lost_while_pacemaker_joins_is_fenced
 	run 2 confirmation_ends_the_wait_for_a_device_that_fails
+	run_long 2 node_without_qdiskd_that_is_lost_while_pacemaker_joins_is_fenced
 	run_long 2 wrong_plug_and_crashed_corosync_do_not_run_the_service_twice
 	run_long 2 fenced_node_comes_back_although_qdiskd_dies_during_the_reboot
 	run_long 2 clean_stop_of_pacemaker_and_corosync_resets_no_node
+	run_long 2 clean_stop_that_includes_qdiskd_resets_no_node
 	run_long 3 wrong_plug_and_pulled_cable_do_not_run_the_service_twice
 	run_long 4 wrong_plug_and_crashed_corosync_do_not_run_the_service_twice
 done

@@ -123,15 +123,16 @@ wrapper_of_the_manual_is_tested_and_cuts_the_power() {
 	status_is 1 .last_fence.result success
 }
 
-# The master's notice cannot tell the follower, which runs fence_qdisk, that the node is fenced.
+# The follower, which runs fence_qdisk, learns from the master's notice that the script has succeeded.
 service_moves_if_pacemaker_asks_a_follower() {
 	local master
 	master=$(master_of 1)
 	[ "$master" != "$last" ]
 	node_exec 1 crm_resource --resource fence --ban --node "n$master" > /dev/null 2>&1
 	pacemaker_is_idle
-	scripts_install 'power reboot n@N@'
+	scripts_install 'sleep 3; power reboot n@N@'
 	dead_node_is_fenced
+	[ "$(cat "$RIG_ST/calls")" = "n$last" ]
 }
 
 # The script follows the API, ignores its arguments, and has no declaration.

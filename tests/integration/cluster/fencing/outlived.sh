@@ -21,7 +21,7 @@ said() { tr -s '\n ' ' ' < "$RIG_ST/output" | grep -q -- "$1"; }
 # shellcheck disable=SC2016	# expanded by the agent
 stop_is_slow() { node_exec 2 sed -i '/^case /i [ "$1" != stop ] || sleep 18' /usr/lib/ocf/resource.d/rig/web; }
 
-# A node is not reset on the word of a fencer that has only just started or met it.
+# No device is blamed on the word of a fencer that has only just started or met it.
 fencers_agree() { steadily 12 nodes_quorate "$(all_members)"; }
 
 # The spare machine's BMC switches the node from now on, as if only a cable had been moved.
@@ -93,6 +93,15 @@ master_that_is_still_a_member_resets_itself() {
 	await 30 problem_is_shown 2
 }
 
+# The fencers have only just met, so they cannot tell when the operation began.
+node_whose_pacemaker_crashes_just_after_the_start_resets_itself() {
+	bmc_miswire 2 1
+	pacemaker_signal 2 KILL
+	await 90 node_died 2 "$since" reboot
+	await 90 is_served_without 2
+	overlap_print
+}
+
 problem_ends_when_the_device_is_changed() {
 	node_exec 2 crm_resource --resource fence-n1 --set-parameter ip --parameter-value "$RIG_NET.199"
 	await 60 problem_is_gone 2
@@ -125,6 +134,8 @@ for kind in $KINDS; do
 	long_or_skip scenarios_with_2_and_4_nodes || continue
 	cluster_prepare 2 freeze
 	scenario node_with_a_wrong_plug_resets_itself_and_the_device_is_named
+	cluster_prepare 2 freeze
+	scenario node_whose_pacemaker_crashes_just_after_the_start_resets_itself
 	cluster_prepare 4 stop
 	scenario master_that_is_still_a_member_resets_itself
 	has_cluster_conf || scenario problem_ends_when_the_device_is_changed

@@ -78,6 +78,15 @@ fence_ack_is_refused_until_pacemaker_can_accept_it() {
 	n1_serves_without_a_reset
 }
 
+confirmation_survives_a_restart_of_corosync() {
+	pacemaker_stop 1
+	corosync_stop 1
+	corosync_start 1
+	await 90 status_is 1 .vote.reason startup-wait
+	pacemaker_start 1
+	n1_serves_without_a_reset
+}
+
 fencer_connections() { grep -c "Fencer successfully connected" "$RIG_ST/n1/pacemaker.log"; }
 controller_has_connected() { [ "$(fencer_connections)" -gt "$1" ]; }
 has_no_dc() { crm_mon_of 1 | grep "Current DC: NONE" > /dev/null; }
@@ -178,6 +187,7 @@ part_stall() {
 part_confirm() {
 	cluster_replace add 2 1
 	scenario fence_ack_is_refused_until_pacemaker_can_accept_it
+	scenario confirmation_survives_a_restart_of_corosync
 	scenario confirmation_before_pacemaker_has_a_dc_ends_the_wait_without_a_reset
 	scenario confirmation_counts_while_a_request_is_pending
 }

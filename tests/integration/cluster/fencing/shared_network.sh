@@ -45,7 +45,7 @@ pulled_cable_resets_only_one_node() {
 
 # add-disk leaves fence_delay at its default if it finds only a short delay.
 default_lead_suffices_for_slow_bmcs() {
-	refute grep fence_delay "$RIG_ST/n1/corosync.conf"
+	refute grep fence_delay: "$RIG_ST/n1/corosync.conf"
 	pulled_cable_resets_only_one_node
 }
 cluster_recovered_on() { node_quorate "$1" "$1" && pacemaker_online "$1"; }

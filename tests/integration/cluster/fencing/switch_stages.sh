@@ -93,6 +93,15 @@ agents_take_turns() {
 	steadily 25 turn_has_passed_once
 }
 
+# Only the fencer's answer to the listener can show that it is idle before the timeout has passed.
+turn_passes_when_the_fencer_is_idle() {
+	property_set stonith-timeout 600s
+	pacemaker_is_idle
+	bmcs_vanish
+	fault_cluster_traffic 1
+	await 180 log_contains 1 'because this partition has failed to fence it'
+}
+
 # Both nodes keep their router, because an unfit node would get no turn.
 request_that_queues_behind_a_test_keeps_the_turn() {
 	property_set stonith-timeout 30s
@@ -179,6 +188,7 @@ for kind in $KINDS; do
 	run_long switch_that_forwards_for_a_moment_costs_no_node
 	run_long peer_takes_over_without_the_disk_with_a_slow_device_that_ignores_pings
 	run_long peer_replaces_a_node_with_a_dead_port_although_the_bmcs_are_late
+	run_long turn_passes_when_the_fencer_is_idle
 	run_long request_that_queues_behind_a_test_keeps_the_turn
 	run_long request_that_queues_behind_a_query_of_the_wait_keeps_the_turn
 	run_long outage_of_six_minutes_costs_no_node

@@ -123,13 +123,22 @@ stop_without_a_shutdown_record_disarms_the_watchdog() {
 	both_start
 }
 
-# A request evicts the node, although no device can fence it. Its daemon reads the eviction,
-# may not reboot the node, and exits.
+# fence_falsely NODE VICTIM: run fence_node with a device that reports success and does nothing.
+fence_falsely() {
+	# shellcheck disable=SC2016	# expanded by the agent
+	printf '#!/bin/sh\n# qdisk: standard fence agent\n[ "$1" != -o ] || exec fence_rig "$@"\n' > "$RIG_ST/fence_liar"
+	chmod 755 "$RIG_ST/fence_liar"
+	CONF_fence=agent conf_cluster | sed "s|\"fence_rig\"|\"$RIG_ST/fence_liar\"|" > "$RIG_ST/liar.conf"
+	node_exec "$1" env COROSYNC_CLUSTER_CONFIG_FILE="$RIG_ST/liar.conf" timeout 20 "$RIG_BUILD/fence_node" "n$2"
+}
+
+# The node is evicted because it outlives its fencing. Its daemon reads the eviction, may not reboot
+# the node, and exits.
 self_fence_that_cannot_reboot_leaves_the_watchdog_armed() {
 	local master victim
 	master=$(a_master)
 	victim=$(others "$master")
-	refute node_exec "$master" timeout 20 "$RIG_BUILD/fence_qdisk" -n "$victim"
+	fence_falsely "$master" "$victim" || : # the watchdog may stop the node before fence_node has noticed
 	await 30 node_off "$victim"
 	log_contains "$victim" "self-fence denied"
 	watchdog_logged "$victim" expired
@@ -143,13 +152,13 @@ watchdog_resets_a_node_whose_daemon_is_stalled() {
 	both_start
 }
 
-# corosync stops responding but may still count this node's vote. qdiskd must kill corosync, and the
-# node must stay up.
+# corosync stops responding but may still count this node's vote. qdiskd must kill it once the peer has
+# gone on alone, and the node must stay up.
 stalled_corosync_is_killed_and_its_node_stays_up() {
 	local victim
 	victim=$(a_master)
 	service_signal corosync "$victim" STOP
-	await $((3 * RIG_MASTER_S)) service_ended corosync "$victim"
+	await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) service_ended corosync "$victim"
 	log_contains "$victim" "killing corosync: it is not responding, and could still count the quorum disk vote"
 	refute watchdog_logged "$victim" expired
 	[ -z "$(node_deaths "$victim" "$since")" ]

@@ -22,16 +22,15 @@ disk_is_chosen() {
 	grep -q "^timings: .*interval " "$RIG_ST/typed"
 }
 nodes_could_fence() {
-	storage "Cloud disks"
-	grep -q "^n2: power (fence_rig) answers" "$RIG_ST/typed"
 	page_follow 1 qdisk-setup.7 "Testing the fence devices"
+	grep -q "^n2: power (fence_rig) answers" "$RIG_ST/typed"
 	page_follow 1 qdisk-setup.7 "Testing a failover"
 	grep -q "^Cluster rig would survive the next failure" "$RIG_ST/typed"
 }
 # Follow qdisk-admin(7).
 # The timeouts in corosync.conf and in the old disk's label were derived from the original token.
 disk_is_replaced_while_the_cluster_runs_with_another_token() {
-	page_follow 1 qdisk-admin.7 "Changing the token timeout manually"
+	page_follow 1 qdisk-admin.7 "Editing corosync.conf manually"
 	await $((3 * RIG_MEMBERSHIP_S)) token_is 4000
 	page_follow 1 qdisk-admin.7 "Changing cluster.conf"
 	await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) status_is 1 .label beta
@@ -41,9 +40,7 @@ disk_is_replaced_while_the_cluster_runs_with_another_token() {
 }
 token_is() { [ "$(node_exec 1 corosync-cmapctl -g runtime.config.totem.token | sed 's/.*= //')" = "$1" ]; }
 heuristic_is_tried() {
-	heuristics "Run the command manually"
-	heuristics "Check the configuration"
-	heuristics "Show the current results"
+	heuristics "Testing a heuristic"
 	grep -q "qdisk-ping 192.0.2.1 192.0.2.2" "$RIG_ST/typed"
 }
 

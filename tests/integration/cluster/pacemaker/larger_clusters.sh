@@ -3,7 +3,7 @@
 # larger_clusters.sh: what no-quorum-policy means for three or more nodes. healthy.inc describes the
 # clusters. Each scenario has its own.
 #
-# Environment: PARTS  some of "last_man", "forgotten" and "ports" (default: all)
+# Environment: PARTS  some of "last_man", "forgotten", "ports" and "roll" (default: all)
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/../fencing/healthy.inc"
 # shellcheck source=tests/integration/service/watch.inc
@@ -144,7 +144,49 @@ part_ports() {
 	scenario majority_elects_a_master_although_only_one_member_has_outage_mode
 }
 
+# ---- A rolling restart without the disk ----
+
+votes_without_disk() { status_is "$1" '"\(.vote.state) \(.vote.reason)"' "cast outage-mode"; }
+served_by_another_than() { [[ $(serving_node) = [!$1] ]]; }
+
+# shellcheck disable=SC2046	# lists of nodes
+service_survives_a_rolling_restart_and_a_failure_without_the_disk() {
+	local n begun victim
+	property_set no-quorum-policy "$policy"
+	lun_all err rw
+	for n in $(all_nodes); do await 90 votes_without_disk "$n"; done
+	for n in $(all_nodes); do
+		begun=$(rig_now)
+		pacemaker_stop "$n"
+		qdiskd_stop "$n"
+		corosync_stop "$n"
+		await 90 served_by_another_than "$n"
+		corosync_start "$n"
+		qdiskd_start "$n"
+		pacemaker_start "$n"
+		await 90 votes_without_disk "$n"
+		await 90 pacemaker_online $(all_nodes)
+		never_lost_quorum $(others "$n") "$begun"
+	done
+	power_requests_are ''
+	victim=$(serving_node)
+	begun=$(rig_now)
+	node_power_cut "$victim"
+	await 180 served_by_another_than "$victim"
+	never_lost_quorum $(others "$victim") "$begun"
+}
+
+part_roll() {
+	local cluster
+	long_or_skip service_survives_a_rolling_restart_and_a_failure_without_the_disk || return 0
+	for cluster in 3:freeze 4:stop; do
+		policy=${cluster#*:}
+		LUN=faulty cluster_replace add "${cluster%:*}" 1
+		scenario service_survives_a_rolling_restart_and_a_failure_without_the_disk
+	done
+}
+
 scenario_reset() { :; }
 
-for part in ${PARTS:-last_man forgotten ports}; do "part_$part"; done
+for part in ${PARTS:-last_man forgotten ports roll}; do "part_$part"; done
 tap_done

@@ -8,16 +8,10 @@ cluster_enter "$@"
 SHORT_RACES=1
 LUN=faulty
 
-is_dropped() { membership_first 2 "$since" 2 > /dev/null; }
-
-# A dropped node stays frozen. It would otherwise rejoin while its BMC is about to cut the power, and could
-# fail before the first echo of that membership; see qdisk-protocol(7), "Undelivered votes".
-thaw_unless_dropped() { is_dropped || checked_thaw "$1"; }
-
-# A master that is frozen during its read does not find the bid in time; see qdisk-protocol(7), "Election".
-freeze_during_write() {
-	lun_path "$1" hang w
-	await 15 lun_hangs "$1" w
+# The result of that read predates the peer's bid.
+freeze_during_read() {
+	lun_path "$1" hang r
+	await 15 lun_hangs "$1" r
 	node_freeze "$1"
 	lun_path "$1" ok
 }
@@ -29,13 +23,22 @@ has_stepped_down() {
 		log_contains "$1" "corosync is not responding"
 }
 
+is_dropped() { membership_first 2 "$since" 2 > /dev/null; }
+
+# A node that rejoins just before it loses power can win the election of the DC without taking office.
+# Pacemaker on the survivor then waits for minutes, whatever the quorum, so a dropped node stays frozen.
+thaw_unless_dropped() {
+	! is_dropped || await 60 has_died "$1"
+	checked_thaw "$1"
+}
+
 # Corosync may tolerate such pauses for a long time, so they grow until it drops the node.
 healthy_peer_takes_over_without_losing_quorum() {
 	local pause
-	lasting 4 freeze_during_write thaw_unless_dropped 1
+	lasting 4 freeze_during_read checked_thaw 1
 	for pause in 4 4 4 4 4 5 5 6 7 8 15; do
 		nap 1
-		if has_died 1 || is_dropped; then break; fi
+		if has_died 1; then break; fi
 		lasting $pause node_freeze thaw_unless_dropped 1
 	done
 	await 120 served_by 2
@@ -47,5 +50,7 @@ healthy_peer_takes_over_without_losing_quorum() {
 
 scenario_reset() { :; }
 cluster_replace add 2 1
+# With "freeze", n2 would withhold its vote on purpose whenever a dropped n1 runs again.
+property_set no-quorum-policy stop
 scenario healthy_peer_takes_over_without_losing_quorum
 tap_done

@@ -92,7 +92,7 @@ other_programs_begin_no_handshake() {
 	output_has 'quorum: corosync is not running'
 	on 1 qdisk-owner -w 30 web
 	[ $code = 0 ]
-	on 1 qdisk-query-device pdu n2 5
+	on 1 qdisk-fencer-client query pdu n2 5
 	[ $code = 121 ]
 	warns qdisk-top-priority 1
 	warns env HA_RSCTMP=/run ocf-health start

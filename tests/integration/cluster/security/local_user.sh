@@ -127,7 +127,7 @@ root_does_not_depend_on_the_public_socket() {
 all_requests_rejected() {
 	local request reply victim
 	victim=n$(others "$1")
-	for request in fence{,-wait,-power,-ack,-done,-done-fabric,-incarnation,-heartbeat}" $victim" fence-list fence-missing \
+	for request in fence-{begin,wait,power,ack,result,incarnation,heartbeat}" $victim" "drill $victim" fence-list fence-missing \
 		"fence-tested 1 13 broken" {reload,maintenance}-wait reload "maintenance 60"; do
 		reply=$(user_sends "$1" "$2" "$request")
 		[ "$reply" = "refused only root may make this request" ] || { diag "$2: $request: $reply"; return 1; }

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Read the block devices that hold the data of services. See data_disks.h. */
+#include "data_disks.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <mntent.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "discover_child.h"
+
+#define DEV	   "/dev/"
+#define READ_BYTES 4096
+
+/* ---- The set ---- */
+
+static bool is_in_dev(const char *path)
+{
+	return strncmp(path, DEV, strlen(DEV)) == 0;
+}
+
+static void path_add(struct data_disks *set, const char *path)
+{
+	for (unsigned i = 0; i < set->count; i++) {
+		if (strcmp(set->path[i], path) == 0)
+			return;
+	}
+	if (set->count < DATA_DISKS_MAX && strlen(path) < QD_PATH_LEN)
+		(void)snprintf(set->path[set->count++], QD_PATH_LEN, "%s", path);
+}
+
+void data_disks_add(struct data_disks *set, const char *paths)
+{
+	for (size_t length; *paths; paths += length + strspn(paths + length, " ")) {
+		char path[QD_PATH_LEN];
+		struct stat st;
+
+		length = strcspn(paths, " ");
+		(void)snprintf(path, sizeof(path), "%.*s", (int)length, paths);
+		if (length < sizeof(path) && is_in_dev(path) && stat(path, &st) == 0 &&
+		    S_ISBLK(st.st_mode))
+			path_add(set, path);
+	}
+}
+
+/* Without a name, the directory would be /dev itself, which has the quorum disk too. */
+void data_disks_add_group(struct data_disks *set, const char *group, const char *volume)
+{
+	char path[3 * QD_PATH_LEN];
+	const struct dirent *entry;
+	DIR *dir;
+
+	(void)snprintf(path, sizeof(path), DEV "%.255s", group);
+	dir = group[strspn(group, "./")] ? opendir(path) : NULL;
+	if (!dir)
+		return;
+	while ((entry = readdir(dir))) {
+		(void)snprintf(path, sizeof(path), DEV "%.255s/%s", group, entry->d_name);
+		if (!volume || strcmp(volume, entry->d_name) == 0)
+			data_disks_add(set, path);
+	}
+	(void)closedir(dir); /* it was only read */
+}
+
+static bool is_same_directory(const char *mounted, const char *directory)
+{
+	const size_t length = strlen(mounted);
+
+	return strncmp(mounted, directory, length) == 0 &&
+	       directory[length + strspn(directory + length, "/")] == '\0';
+}
+
+bool data_disks_add_mount(struct data_disks *set, const char *directory)
+{
+	FILE *table = setmntent(set->mounts, "re");
+	char line[2 * PATH_MAX];
+	struct mntent mount;
+	bool found = false;
+
+	if (!table)
+		return false;
+	while (getmntent_r(table, &mount, line, sizeof(line))) {
+		if (!is_same_directory(mount.mnt_dir, directory))
+			continue;
+		found = true;
+		if (is_in_dev(mount.mnt_fsname))
+			path_add(set, mount.mnt_fsname);
+	}
+	(void)endmntent(table); /* it always returns 1 */
+	return found;
+}
+
+/* ---- Reading ---- */
+
+/* The work of one child. */
+struct reader {
+	const char *path;
+	_Atomic int *state; /* an enum qd_storage, in shared memory */
+};
+
+/* Return true if the error comes from the storage or its absence, and not from this process. */
+static bool means_loss(int error)
+{
+	return error == EIO || error == ENXIO || error == ENODEV || error == ENOENT ||
+	       error == ENOLINK || error == EREMOTEIO || error == EBADE || error == ETIMEDOUT;
+}
+
+/* A device that has lost its storage may remain with the size 0. The result is stored before the
+ * device is closed, because even that can hang. */
+static void reader_run(int pipe_fd, const void *arg)
+{
+	const struct reader *reader = arg;
+	char block[READ_BYTES] __attribute__((aligned(READ_BYTES)));
+	ssize_t size = -1;
+	int fd;
+
+	(void)pipe_fd;
+	child_lock_device(reader->path);
+	fd = open(reader->path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+	if (fd >= 0)
+		size = read(fd, block, sizeof(block));
+	*reader->state = size == 0 || (size < 0 && means_loss(errno)) ? QD_STORAGE_FAILS
+								      : QD_STORAGE_NOT_LOST;
+}
+
+/* Fill in the state of each device. Return 0 or a negative errno. */
+static int readers_run(const struct data_disks *set, int limit_ms, _Atomic int *state)
+{
+	struct child_set children;
+	int rc = child_set_open(&children);
+
+	for (unsigned i = 0; rc == 0 && i < set->count; i++) {
+		state[i] = QD_STORAGE_HANGS;
+		rc = child_set_spawn(&children, reader_run,
+				     &(struct reader){ .path = set->path[i], .state = &state[i] });
+	}
+	if (rc == 0)
+		rc = child_set_wait(&children, limit_ms);
+	child_set_close(&children);
+
+	/* Children that have ended without a result, as after a failure of their own, prove nothing. */
+	for (unsigned i = 0; rc == 0 && i < set->count; i++)
+		rc = state[i] == QD_STORAGE_HANGS ? -ECHILD : 0;
+	return rc == -ETIMEDOUT ? 0 : rc;
+}
+
+int data_disks_read(const struct data_disks *set, int limit_ms, const char **ret_path)
+{
+	const size_t size = DATA_DISKS_MAX * sizeof(_Atomic int);
+	_Atomic int *state =
+		mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int worst = QD_STORAGE_NOT_LOST, rc;
+
+	if (state == MAP_FAILED)
+		return -errno;
+	rc = readers_run(set, limit_ms, state);
+	*ret_path = "";
+	for (unsigned i = 0; rc == 0 && i < set->count; i++) {
+		const int found = state[i];
+
+		if (found > worst) {
+			worst = found;
+			*ret_path = set->path[i];
+		}
+	}
+	(void)munmap((void *)state, size); /* cannot fail: this is the whole mapping */
+	return rc == 0 ? worst : rc;
+}

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Find out whether the block devices that hold the data of services can still be read. */
+#ifndef QD_DISK_DATA_DISKS_H
+#define QD_DISK_DATA_DISKS_H
+
+#include "discover.h"
+#include "qd_config.h"
+#include "qd_storage.h"
+
+/** The most devices in a set. Further ones are ignored. */
+#define DATA_DISKS_MAX 256u
+
+/** A set of block devices. Begin with `count` 0. No function that adds to it opens a device. */
+struct data_disks {
+	const char *mounts; /* the table of mounts: "/proc/self/mounts", or another file in tests */
+	unsigned count;
+	char path[DATA_DISKS_MAX][QD_PATH_LEN];
+};
+
+/** Add the block devices in a list of paths that are separated by spaces. Anything else is ignored,
+ * and so are paths outside /dev, because even their lookup could hang. */
+void data_disks_add(struct data_disks *set, const char *paths);
+
+/** Add the active logical volumes of an LVM volume group, or only `volume` unless that is NULL. */
+void data_disks_add_group(struct data_disks *set, const char *group, const char *volume);
+
+/**
+ * Add the device that is mounted on a directory. It is added even if its file has vanished from /dev.
+ *
+ * @return false if nothing is mounted there
+ */
+bool data_disks_add_mount(struct data_disks *set, const char *directory);
+
+/**
+ * Read the first block of each device with direct I/O, in child processes. At most one process per
+ * device stays behind in the kernel, however often this is called; see child_lock_device().
+ *
+ * @param limit_ms       a read that takes longer hangs. The function returns soon after that time.
+ * @param[out] ret_path  a device that is in the worst state, which belongs to `set`; "" if none is lost
+ * @return the worst enum qd_storage of any device, or a negative errno if they could not be read
+ */
+int data_disks_read(const struct data_disks *set, int limit_ms, const char **ret_path);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The reports of the listener, "qdisk-fencer-client listen", which tells qdiskd what the local fencer
+ * does. Each is one line, whose first character is its kind. Numbers are decimal, and the fields are
+ * those of the structures in qd_fencer.h. */
+#ifndef QD_PACEMAKER_FENCER_CLIENT_H
+#define QD_PACEMAKER_FENCER_CLIENT_H
+
+#include <signal.h>
+
+/** The name of the program. */
+#define FENCER_CLIENT "qdisk-fencer-client"
+
+/** The kinds of reports. */
+enum listener_report {
+	/* "R RESULT TARGET ACTION BEGAN ENDED ORIGIN EXECUTOR CLIENT DEVICE" */
+	LISTENER_EVENT = 'R',
+	/* "V PENDING READ", after the listener has connected, and whenever the history has changed */
+	LISTENER_VIEW = 'V',
+	/* "O TEXT", which warns of an untrusted owner of the fencer's socket */
+	LISTENER_WARNING = 'O',
+};
+
+/** After its first LISTENER_VIEW, this signal makes the listener ask the fencer for another one. */
+#define LISTENER_ASK_SIGNAL SIGUSR1
+
+#endif

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Tests of which answers of the fence devices show that a node is on or off: io/fence/power_state.c.
+ * Scripts replace the agents and Pacemaker's fencer. */
+#include "agent_fixture.h"
+
+#define OFF_STATUS	 "3" /* PACEMAKER_REPORTED_OFF */
+#define FOR_N2(id, type) DEVICE(id, type, NVPAIR("pcmk_host_list", "n2"))
+
+static const char stonith_script[] =
+	"#!/bin/sh\n"
+	"cd \"${0%/*}\"\n"
+	"case $* in\n"
+	"--list*) tr ' ' '\\n' <list; echo; echo 'some fence devices found';;\n"
+	"*--history*) echo '<r></r>';;\n"
+	"esac\n";
+
+/* A query exits with the status in the file "status-DEVICE", or with 0. */
+static const char query_script[] = "#!/bin/sh\n"
+				   "cd \"${0%/*}\"\n"
+				   "echo \"$*\" >>calls\n"
+				   "status=$(cat \"status-$2\") || exit 0\n"
+				   "exit $status\n";
+
+/* It reports the outlet in its first argument as off while the file "off-OUTLET" exists. */
+static const char agent_script[] =
+	"#!/bin/sh\n"
+	"# qdisk: standard fence agent\n"
+	"args=$(cat | tr '\\n' ' ')\n"
+	"[ \"$args\" != 'action=metadata ' ] || { " METADATA(
+		POWER_ACTIONS) "; exit; }\n"
+			       "[ ! -e \"${0%/*}/off-${args%% *}\" ] || exit 2\n";
+
+static void setup(void)
+{
+	agents_setup();
+	tools_fake();
+	file("stonith_admin", 0755, stonith_script);
+	file("qdisk-fencer-client", 0755, query_script);
+	file("fence_apc", 0755, agent_script);
+}
+
+static enum qd_power power_by(enum fence_outcome (*task)(struct fence_session *s))
+{
+	struct fence_session *s = session_for(2);
+
+	(void)task(s);
+	notes[0] = '\0';
+	fence_power_send(s);
+	return fence_power_parse(notes);
+}
+
+static enum qd_power answer_of(const char *agent, enum fence_status status)
+{
+	struct fence_session *s = session_for(2);
+
+	notes[0] = '\0';
+	fence_power_note(s, agent, /* isolates */ false, status);
+	fence_power_send(s);
+	return fence_power_parse(notes);
+}
+
+TEST(only_agents_on_the_list_speak_for_the_machine, setup)
+{
+	static const char *const listed[] = { "fence_ipmilan", "/usr/sbin/fence_redfish",
+					      "fence_ilo4", "fence_aws" };
+	static const char *const others[] = { "fence_virsh",	    "fence_xvm",
+					      "fence_vmware_soap",  "my_script",
+					      "/opt/fence_ipmilan", "fence_scsi",
+					      "fence_kdump",	    "fence_aws_vpc_net",
+					      "fence_vmware_rest" };
+
+	plan(&config, 2, "");
+	for (size_t i = 0; i < sizeof(listed) / sizeof(listed[0]); i++)
+		is(answer_of(listed[i], FENCE_STATUS_OFF), QD_POWER_OFF);
+	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+		is(answer_of(others[i], FENCE_STATUS_OFF), QD_POWER_UNKNOWN);
+	is(answer_of("fence_ipmilan", FENCE_STATUS_REACHABLE), QD_POWER_UNKNOWN);
+}
+
+/* Give the first `count` devices of node 2's first method an agent that is on the list. */
+static void outlets_plan(const char *methods, uint32_t count)
+{
+	plan(&config, 2, methods);
+	for (uint32_t i = 0; i < count; i++)
+		config.node[0].method[0].device[i].agent = config.pool_used;
+	memcpy(config.pool + config.pool_used, "fence_apc", sizeof("fence_apc"));
+	config.pool_used += sizeof("fence_apc");
+}
+
+TEST(all_outlets_of_a_method_must_agree, setup)
+{
+	outlets_plan("a,b", 2);
+	is(power_by(fence_test), QD_POWER_ON);
+	file("off-a", 0644, "");
+	is(power_by(fence_power_of_methods), QD_POWER_UNKNOWN);
+	file("off-b", 0644, "");
+	is(power_by(fence_power_of_methods), QD_POWER_OFF);
+}
+
+TEST(unknown_agent_beside_a_listed_one_prevents_the_proof, setup)
+{
+	outlets_plan("a|other", 1);
+	is(power_by(fence_test), QD_POWER_UNKNOWN);
+	file("off-a", 0644, "");
+	file("off-other", 0644, "");
+	is(power_by(fence_power_of_methods), QD_POWER_UNKNOWN);
+}
+
+TEST(all_power_devices_of_pacemaker_must_agree, setup)
+{
+	plan(&config, 2, "");
+	cib_write("", FOR_N2("a", "fence_apc") FOR_N2("b", "fence_apc") FOR_N2("c", "fence_kdump"));
+	file("list", 0644, "a b c");
+	is(power_by(fence_pacemaker_test), QD_POWER_ON);
+	file("status-a", 0644, OFF_STATUS);
+	is(power_by(fence_power_of_pacemaker), QD_POWER_UNKNOWN);
+	file("status-b", 0644, "1");
+	is(power_by(fence_power_of_pacemaker), QD_POWER_UNKNOWN);
+	file("status-b", 0644, OFF_STATUS);
+	is(power_by(fence_power_of_pacemaker), QD_POWER_OFF);
+	assert_null(strstr(calls(), "query c"));
+}

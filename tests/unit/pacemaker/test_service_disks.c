@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Which block devices count as those of a node's services, and how their reads are judged. The tests
+ * that need block devices create their files in a private /dev, and never open them. */
+#include <errno.h>
+#include <sched.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mount.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "../test.h"
+#include "io/pacemaker/service_disks.h"
+
+#define PARAMETERS(pairs)	"<instance_attributes>" pairs "</instance_attributes>"
+#define PAIR(name, value)	"<nvpair name='" name "' value='" value "'/>"
+#define RESOURCE(type, pairs)	"<primitive id='r' type='" type "'>" PARAMETERS(pairs) "</primitive>"
+#define FILESYSTEM		RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "/srv/my db/"))
+#define ON_NODE(id, attributes) "<resource " attributes "><node id='" id "'/></resource>"
+#define RUNS_HERE		ON_NODE("1", "id='r' active='true'")
+
+static struct data_disks set;
+static char file[64];
+
+static void file_remove(void)
+{
+	(void)unlink(file);
+}
+
+/* `file` is the table of mounts. */
+static void setup(void)
+{
+	FILE *table;
+
+	(void)snprintf(file, sizeof(file), "%s/mounts", work_dir);
+	test_after(file_remove);
+	table = fopen(file, "we");
+	assert_non_null(table);
+	(void)fputs("/dev/root / ext4 rw 0 0\n/dev/sdx /srv/my\\040db xfs rw 0 0\n"
+		    "nas:/export /srv/nfs nfs rw 0 0\n",
+		    table);
+	is(fclose(table), 0);
+	set = (struct data_disks){ .mounts = file };
+}
+
+/* cmocka counts a skip in a setup function as a failure, so the tests call this themselves. */
+static void needs_root(void)
+{
+	if (!test_is_privileged())
+		SKIP(NEEDS_PRIVILEGES);
+}
+
+static void dev_restore(void)
+{
+	file_remove();
+	(void)umount2("/dev", MNT_DETACH);
+}
+
+static void private_dev(void)
+{
+	static const char *const devices[] = { "/dev/quorum", "/dev/md0", "/dev/md1", "/dev/vg/a",
+					       "/dev/vg/b" };
+
+	needs_root();
+	is(unshare(CLONE_NEWNS), 0);
+	is(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
+	is(mount("dev", "/dev", "tmpfs", MS_NODEV, NULL), 0);
+	test_after(dev_restore);
+	is(mkdir("/dev/vg", 0700), 0);
+	for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++)
+		is(mknod(devices[i], S_IFBLK | 0600, 0), 0);
+}
+
+static int path_order(const void *a, const void *b)
+{
+	return strcmp(a, b);
+}
+
+/* Check the devices of node 1, given the CIB's resources and those that crm_mon shows. */
+static void finds(const char *configured, const char *shown, const char *wanted)
+{
+	static struct cib cib;
+	char xml[2048], error[256], found[256] = "";
+
+	(void)snprintf(xml, sizeof(xml),
+		       "<cib><configuration><resources>%s</resources></configuration></cib>",
+		       configured);
+	is(cib_parse(xml, strlen(xml), &cib, error, sizeof(error)), 0);
+	set.count = 0;
+	is(service_disks_find("<x/>", 4, &cib, 1, &set), -EBADMSG);
+	(void)snprintf(xml, sizeof(xml), "<x><nodes/><resources>%s</resources></x>", shown);
+	is(service_disks_find(xml, strlen(xml), &cib, 1, &set), 0);
+	cib_done(&cib);
+	qsort(set.path, set.count, sizeof(set.path[0]), path_order);
+	for (unsigned i = 0; i < set.count; i++)
+		qd_text_add(found, sizeof(found), "%s%s", i ? " " : "", set.path[i]);
+	assert_string_equal(found, wanted);
+}
+
+/* ---- Finding the devices ---- */
+
+CASE(file_system_leads_to_the_mounted_device, setup, finds(FILESYSTEM, RUNS_HERE, "/dev/sdx"))
+CASE(only_managed_resources_that_are_active_here_count, setup,
+     finds(FILESYSTEM, ON_NODE("2", "id='r' active='true'"), ""),
+     finds(FILESYSTEM, ON_NODE("1", "id='r' active='false'"), ""),
+     finds(FILESYSTEM, ON_NODE("1", "id='other' active='true'"), ""),
+     finds(FILESYSTEM, ON_NODE("1", "id='r' active='true' managed='false'"), ""),
+     finds(FILESYSTEM, ON_NODE("1", "id='r' active='true' failed='true'"), "/dev/sdx"))
+CASE(instance_of_a_clone_counts, setup,
+     finds("<clone><group>" FILESYSTEM "</group></clone>",
+	   "<clone>" ON_NODE("1", "id='r:1' active='true'") "</clone>", "/dev/sdx"))
+CASE(template_supplies_the_agent_and_its_parameters, setup,
+     finds("<primitive id='r' template='t'/><template id='t' type='Filesystem'>" PARAMETERS(
+		   PAIR("directory", "/srv/my db")) "</template>",
+	   RUNS_HERE, "/dev/sdx"))
+CASE(file_system_without_a_block_device_is_ignored, setup,
+     finds(RESOURCE("Filesystem", PAIR("directory", "/srv/nfs")), RUNS_HERE, ""),
+     finds(RESOURCE("Filesystem", PAIR("directory", "/srv") PAIR("device", "/dev/null")), RUNS_HERE,
+	   ""))
+CASE(file_system_that_is_being_mounted_leads_to_its_configured_device, setup, private_dev(),
+     finds(RESOURCE("Filesystem", PAIR("directory", "/srv") PAIR("device", "/dev/md0")), RUNS_HERE,
+	   "/dev/md0"))
+CASE(volume_group_leads_to_its_active_volumes, setup, private_dev(),
+     finds(RESOURCE("LVM-activate", PAIR("vgname", "vg")), RUNS_HERE, "/dev/vg/a /dev/vg/b"),
+     finds(RESOURCE("LVM-activate", PAIR("vgname", "vg") PAIR("lvname", "b")), RUNS_HERE,
+	   "/dev/vg/b"),
+     finds(RESOURCE("LVM", PAIR("volgrpname", "./")), RUNS_HERE, ""))
+CASE(list_of_arrays_leads_to_those_that_exist, setup, private_dev(),
+     finds(RESOURCE("Raid1", PAIR("raiddev", "/dev/md0  /dev/md9 /dev/md1 /dev/md0")), RUNS_HERE,
+	   "/dev/md0 /dev/md1"))
+CASE(agent_that_only_watches_a_device_is_ignored, setup, private_dev(),
+     finds(RESOURCE("storage-mon", PAIR("drives", "/dev/quorum") PAIR("device", "/dev/quorum")),
+	   RUNS_HERE, ""))
+CASE(device_that_depends_on_a_rule_is_ignored, setup, private_dev(),
+     finds(RESOURCE("mdraid", "<rule/>" PAIR("md_dev", "/dev/quorum")), RUNS_HERE, ""))
+
+/* ---- Reading them. tests/integration/cluster/pacemaker/lost_storage.sh has real devices. ---- */
+
+static void reads_as(const char *path, enum qd_storage wanted)
+{
+	const char *lost;
+
+	set.count = 1;
+	(void)snprintf(set.path[0], sizeof(set.path[0]), "%s", path);
+	is(data_disks_read(&set, wanted == QD_STORAGE_HANGS ? 100 : 30000, &lost), wanted);
+	assert_string_equal(lost, wanted == QD_STORAGE_NOT_LOST ? "" : path);
+}
+
+CASE(device_that_has_vanished_fails, setup, needs_root(), file_remove(),
+     reads_as(file, QD_STORAGE_FAILS))
+CASE(error_that_is_not_the_storage_s_is_no_loss, setup, needs_root(),
+     reads_as(work_dir, QD_STORAGE_NOT_LOST))
+CASE(device_that_blocks_hangs, setup, needs_root(), file_remove(), is(mkfifo(file, 0600), 0),
+     reads_as(file, QD_STORAGE_HANGS))

@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Details of the fencing before the vote: qdiskd/core/protocol/fence_first.c. Node 1 is master, and node 3
+ * is lost. tests/sim/scenarios/scenario_fence_first.c has the whole stories. */
+#include "protocol_scene.h"
+
+enum { SECOND = 1000 / INTERVAL, N3 = 4 };
+
+/* The policy is "freeze", and node 3 may run services. */
+static void node_3_hosts(void)
+{
+	master();
+	m.in.fencing.fences_first = true;
+	m.in.probe.progress = (struct qd_fence_progress){ .accounted = 7, .freezes = true };
+	peer(3)->ext.flags |= QD_EXT_PACEMAKER | QD_EXT_WAS_QUORATE;
+	cycles(2);
+	reset_record();
+}
+
+static void node_3_is_separated(void)
+{
+	peer_ring(3, 2, N3);
+	membership_changes(2, 3);
+	m.in.probe.progress.unfenced = N3;
+}
+
+static void fencing_has_begun(void)
+{
+	node_3_hosts();
+	node_3_is_separated();
+	cycles(2 * SECOND);
+	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
+	is(m.fences, 1);
+}
+
+/* The followers wait for as long as the master's block says so. */
+TEST(fenced_node_whose_corosync_has_crashed_is_evicted, node_3_hosts)
+{
+	peers_are(N3, QD_STATE_NONE);
+	peer(3)->ext.flags = 0;
+	node_3_is_separated();
+	cycles(2 * SECOND);
+	is(m.fences, 1);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	cycle();
+	is(written()->ext.notices, N3);
+	assert_true(m.eviction.reported_fenced);
+	assert_true(written()->ext.flags & QD_EXT_FENCES_FIRST);
+	stop_heartbeats(3, 2 * SECOND);
+	assert_false(written()->ext.flags & QD_EXT_FENCES_FIRST);
+}
+
+TEST(node_that_has_resumed_gets_the_time_to_rejoin, node_3_hosts)
+{
+	node_3_is_separated();
+	peer(3)->incarnation++;
+	cycles(2 * SECOND);
+	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
+	is(m.fences, 0);
+	cycles(m.s.params.token_ms / INTERVAL);
+	is(m.fences, 1);
+}
+
+TEST(old_news_of_a_clean_exit_does_not_release_the_vote, fencing_has_begun)
+{
+	stop_heartbeats(3, 2 * SECOND);
+	m.in.cs.left = N3;
+	cycles(2);
+	assert_true(peer_state(3)->left_cleanly);
+	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
+}
+
+TEST(new_turn_does_not_inherit_the_pause_between_attempts, fencing_has_begun)
+{
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED);
+	peer_state(3)->op.next_ms = m.tick_ms + 60000;
+	cycles(SECOND);
+	is(m.fences, 1);
+	m.s.turn = (struct qd_turn){ 0 };
+	cycles(2);
+	is(m.fences, 2);
+}
+
+TEST(winner_answers_a_sync_phase_with_a_cast_if_an_older_one_may_arrive, node_3_hosts)
+{
+	peer_ring(3, 2, N3);
+	set_membership(2, 3);
+	m.in.cs.syncing = m.in.cs.stale_cast = true;
+	event(QD_INPUT_COROSYNC, 50);
+	immediate_cycle(60);
+	is(m.local_corosync_kills, 0);
+	assert_true(m.votes[1] > 0);
+	m.in.cs.syncing = m.in.cs.stale_cast = false;
+	cycle();
+	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
+	is(m.cast, 0);
+}
