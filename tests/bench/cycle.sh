@@ -35,7 +35,7 @@ die() {
 
 # Build the measuring programs from the sources in this directory.
 build() {
-	local here flags="-std=gnu11 -O2 -g -D_GNU_SOURCE"
+	local here flags="-std=gnu2x -O2 -g -D_GNU_SOURCE"
 	here=$(dirname "$0")
 	flags="$flags -I$here/../../include"
 	mkdir -p "$bin"
