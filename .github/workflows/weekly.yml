@@ -39,6 +39,7 @@ jobs:
           - soak SOAK=cman
           - soak SOAK=pairs SEED=1
           - soak SOAK=planned SEED=1
+          - soak SOAK=upgrade
           - soak SOAK=reproducible
           - soak SOAK=sbuild
           - soak SOAK=unstable
