@@ -106,8 +106,11 @@ cell_crash() { failover service_signal corosync "$victim" KILL; }
 cell_cable() { failover cable_down "$victim"; }
 cell_hang() { failover node_freeze "$victim"; }
 
+no_fencing_is_pending() { node_exec "$heir" crm_mon -1 --output-as=xml --fence-history=2 | refute grep -q 'status="pending"'; }
+
 # pause_is_harmless MS: the agent deletes its state file when it stops, so the mark is gone after a
-# restart. Pacemaker needs two seconds to schedule a fencing, and is not idle until that has ended.
+# restart. Pacemaker needs two seconds to schedule a fencing. If the node rejoins and becomes the DC,
+# Pacemaker looks idle although a delayed fencing is still to come.
 pause_is_harmless() {
 	node_exec "$victim" sh -c 'echo marked > /run/service.state'
 	since=$(rig_now)
@@ -115,7 +118,8 @@ pause_is_harmless() {
 	nap "${1%???}.${1: -3}"
 	node_thaw "$victim"
 	nap 3
-	pacemaker_idle "$heir" && all_online && node_exec "$victim" grep -qs marked /run/service.state && since=
+	await 90 no_fencing_is_pending && pacemaker_idle "$heir" && all_online &&
+		node_exec "$victim" grep -qs marked /run/service.state && since=
 }
 
 totem_ms() { node_exec "$victim" corosync-cmapctl -g "runtime.config.totem.$1" | sed 's/.* = //'; }
