@@ -96,6 +96,7 @@ qdisk-check-agents_main := qdiskd/io/config/check_agents.c
 qdisk-fence-helper_main := qdiskd/tools/agents/fence_helper.c
 qdisk-run-client_main := qdiskd/io/pacemaker/run_client.c
 qdisk-fencer-client_main := qdiskd/io/pacemaker/fencer_client.c
+qdisk-cib-watcher_main := qdiskd/io/pacemaker/cib_watcher.c
 qdisk-setup-helper_main := qdiskd/tools/change/helper.c
 qdisk-limit_main := qdiskd/io/system/time_limit_main.c
 qdisk-redact_main := qdiskd/tools/redact/main.c
@@ -106,7 +107,7 @@ qdisk-regenerate_main := cman-shim/cman_tool/regenerate.c
 fence_node_main := cman-shim/fence_node.c
 
 programs := qdiskd qdisk-tool check_qdisk fence_qdisk qdisk-readconf qdisk-check-agents \
-	qdisk-fence-helper qdisk-run-client qdisk-fencer-client qdisk-setup-helper \
+	qdisk-fence-helper qdisk-run-client qdisk-fencer-client qdisk-cib-watcher qdisk-setup-helper \
 	qdisk-limit qdisk-redact qdisk-regenerate mkqdisk ccs_config_validate cman_tool fence_node
 scripts := $(sort $(notdir $(wildcard qdiskd/tools/change/qdisk-*))) qdisk-cib \
 	qdisk-top-priority qdisk-run-agent qdisk-check-paths qdisk-log-writer qdisk-run-hooks qdisk-report
@@ -120,7 +121,8 @@ archive_src := $(filter-out $(foreach p,$(programs),$($p_main)) $(libcman_src), 
 obj = $(patsubst %.c,$B/obj/%.o,$(1))
 pkg_libs = $(shell $(PKG_CONFIG) --libs $(1))
 xml_cflags := $(shell $(PKG_CONFIG) --cflags libxml-2.0 2>/dev/null)
-pacemaker_cflags := $(addprefix -isystem ,$(shell $(PKG_CONFIG) --variable=includedir pacemaker-fencing 2>/dev/null))
+pacemaker_cflags := $(addprefix -isystem ,$(shell $(PKG_CONFIG) --variable=includedir pacemaker-fencing 2>/dev/null) \
+	$(patsubst -I%,%,$(shell $(PKG_CONFIG) --cflags-only-I glib-2.0 2>/dev/null)))
 libcman_modules := libvotequorum libquorum libcmap libcfg libcpg libcorosync_common
 modules := libqb blkid zlib libxml-2.0 json-c
 libcman_libs = $(call pkg_libs,$(libcman_modules)) -lpthread
@@ -132,7 +134,7 @@ ifneq ($(filter all install,$(or $(MAKECMDGOALS),all)),)
   lacking := $(shell exec 2>/dev/null; \
 	for p in $(firstword $(CC)) $(firstword $(PKG_CONFIG)); do command -v $$p >/dev/null || echo $$p; done; \
 	$(CC) $(CPPFLAGS) $(CFLAGS) -E -include libaio.h -x c /dev/null >/dev/null || echo libaio.h; \
-	for m in $(libcman_modules) $(modules) pacemaker-fencing; do $(PKG_CONFIG) --exists $$m || echo $$m.pc; done)
+	for m in $(libcman_modules) $(modules) pacemaker-fencing pacemaker-cib glib-2.0; do $(PKG_CONFIG) --exists $$m || echo $$m.pc; done)
   ifneq ($(lacking),)
     $(info The build needs these programs and development files: $(lacking))
     $(info On Debian and Ubuntu, this command installs them: tests/lib/tools/packages.sh --build)
@@ -179,6 +181,7 @@ $B/libqdisk.a: $(call obj,$(archive_src))
 $(programs:%=$B/%): $B/%: $$(call obj,$$($$*_main)) $B/libqdisk.a
 	$(call link,$(if $(filter $*,$(old_programs)),$(with_libcman)) $(libs) $(extra_libs))
 $B/qdisk-fencer-client: extra_libs = $(call pkg_libs,pacemaker-fencing)
+$B/qdisk-cib-watcher: extra_libs = $(call pkg_libs,pacemaker-cib glib-2.0)
 $(old_programs:%=$B/%): | $B/libcman.so.3
 
 $(call obj,$(libcman_src) $(libcman_also)): extra_cppflags = -fPIC -fvisibility=hidden
@@ -389,7 +392,7 @@ define installed_files
 	$(call put,755,$(addprefix $B/,qdiskd qdisk-tool fence_qdisk mkqdisk ccs_config_validate),$(sbindir))
 	$(foreach p,$(old_programs),$(call put_made,755,$(call relink,$p),$(sbindir)/$p)$(newline))
 	$(call put,755,$B/check_qdisk,$(pluginsdir))
-	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper run-client fencer-client setup-helper limit redact regenerate),$(libexecdir))
+	$(call put,755,$(addprefix $B/qdisk-,readconf check-agents fence-helper run-client fencer-client cib-watcher setup-helper limit redact regenerate),$(libexecdir))
 	$(call put_texts,755,$(scripts:%=$B/%) qdiskd/packages/qdisk-package-hook,$(libexecdir))
 	$(call put,644,cman-shim/ccs/cluster.rng,$(schemadir))
 	$(call put,644,$B/libcman.so.3.0,$(libdir))

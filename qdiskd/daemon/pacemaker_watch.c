@@ -6,8 +6,11 @@
  * The helper program takes a survey (io/pacemaker/survey.h) as soon as Pacemaker has rewritten its
  * CIB file, which it does at its start and at every change of the configuration, and whenever
  * corosync's membership has changed. That survey comes before Pacemaker has reacted to the change,
- * so further ones follow until it has. The state of nodes and resources is not in the CIB file, so
- * the survey is also repeated periodically. See qdiskd(8), "PACEMAKER".
+ * so further ones follow until it has.
+ *
+ * The state of nodes and resources is not in the CIB file. The CIB watcher
+ * (io/pacemaker/cib_watcher.h) reports its changes, so an idle cluster is not surveyed. A survey
+ * expires if the watcher cannot show that it still holds. See qdiskd(8), "PACEMAKER".
  *
  * On a node of Proxmox VE without Pacemaker, the same surveys follow the guests. */
 #include "pacemaker_watch.h"
@@ -23,11 +26,13 @@
 #include "clock.h"
 #include "daemon.h"
 #include "monitor_fence.h"
+#include "io/pacemaker/cib_watcher.h"
 #include "io/pacemaker/fencer_client.h"
 #include "io/system/file.h"
 #include "io/system/host.h"
 #include "io/system/log.h"
 
+/* A survey expires after this time. A CIB that changes all the time is surveyed no more often. */
 #define IDLE_PERIOD_MS 30000u
 
 /* Partitions are ranked by the last survey of the guests, so it must not be much older than this. */
@@ -110,6 +115,50 @@ static void missing_watch_log(struct pacemaker_watch *w)
 		 IDLE_PERIOD_MS / 1000);
 }
 
+/* ---- The live CIB ---- */
+
+/* Return true if the survey holds for as long as the watcher reports no change. Pacemaker writes the CIB
+ * file, which a survey reads too, only after it has reported the change. */
+static bool survey_lasts(const struct pacemaker_watch *w)
+{
+	if (w->cib_changed || w->helper.running || !w->watching)
+		return false;
+	return w->survey.state == SURVEY_RUNNING && !w->survey.has_dates;
+}
+
+static void on_watcher_message(void *arg, enum fence_msg kind, const char *text)
+{
+	struct pacemaker_watch *w = arg;
+
+	if (kind != FENCE_MSG_SURVEY) {
+		log_line(LOG_DEBUG, CIB_WATCHER ": %s", text);
+	} else if (strcmp(text, CIB_WATCHER_ANSWERS) != 0) {
+		w->cib_changed = true;
+		w->unchanged_ms = 0;
+	} else if (survey_lasts(w)) {
+		w->unchanged_ms = daemon_now_ms();
+	}
+}
+
+static void on_watcher_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
+{
+	(void)outcome, (void)now_ms;
+	((struct pacemaker_watch *)arg)->unchanged_ms = 0;
+}
+
+/* If the watcher cannot be started, the next survey tries again. */
+static void watcher_start(struct daemon *d, uint64_t now_ms)
+{
+	struct pacemaker_watch *w = &d->pacemaker;
+
+	if (w->watcher.running || w->survey.state != SURVEY_RUNNING)
+		return;
+	w->watcher = (struct fence_helper){ .on_message = on_watcher_message,
+					    .done = on_watcher_done,
+					    .arg = w };
+	(void)cib_watcher_start(&w->watcher, &d->runner, now_ms);
+}
+
 /* ---- Surveys ---- */
 
 /* Return a value that changes whenever the result of a test of Pacemaker's devices may. */
@@ -178,7 +227,7 @@ static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
 		return !w->watching && now_ms - w->survey_ms >= IDLE_PERIOD_MS;
 	if (quiet_ms < (settled ? REACTION_MS : SETTLING_LIMIT_MS))
 		return now_ms - w->survey_ms >= SETTLING_PERIOD_MS;
-	return now_ms - w->survey_ms >= IDLE_PERIOD_MS;
+	return now_ms - pacemaker_watch_known_ms(w) >= IDLE_PERIOD_MS;
 }
 
 static void survey_start(struct daemon *d, uint64_t now_ms)
@@ -187,7 +236,8 @@ static void survey_start(struct daemon *d, uint64_t now_ms)
 	const struct fence_task task = fence_task_of(&d->config, self, self, "");
 	struct pacemaker_watch *w = &d->pacemaker;
 
-	w->outdated = w->received = false;
+	watcher_start(d, now_ms);
+	w->outdated = w->received = w->cib_changed = false;
 	w->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };
 	if (fence_helper_start(&w->helper, &d->runner, FENCE_TASK_SURVEY, &task, now_ms) != 0)
 		on_done(d, FENCE_FAILED, now_ms);

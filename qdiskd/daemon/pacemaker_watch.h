@@ -19,7 +19,10 @@ struct pacemaker_watch {
 	struct qd_fencer_view fencer;
 	struct survey survey; /* the latest one */
 	uint64_t survey_ms;   /* when it ended, or when the daemon started */
-	struct fence_helper helper, listener;
+	/* The CIB watcher has shown that it still held at this time; 0 if it may not hold any more. */
+	uint64_t unchanged_ms;
+	bool cib_changed; /* the live CIB has changed since the last survey started */
+	struct fence_helper helper, listener, watcher;
 	pacemaker_event_fn on_event;
 	uint64_t next_listener_ms; /* no listener is started before this time */
 	uint64_t next_ask_ms;	   /* pacemaker_watch_ask() does nothing before this time */
@@ -53,6 +56,12 @@ static inline void pacemaker_watch_refresh(struct pacemaker_watch *watch, uint64
 {
 	watch->outdated = watch->superseded = true;
 	watch->moved_ms = now_ms;
+}
+
+/** Return the last time at which the latest survey is known to have held, in ms of CLOCK_BOOTTIME. */
+static inline uint64_t pacemaker_watch_known_ms(const struct pacemaker_watch *watch)
+{
+	return watch->unchanged_ms > watch->survey_ms ? watch->unchanged_ms : watch->survey_ms;
 }
 
 /** Return the latest survey for the status. A survey of a running Pacemaker counts as SURVEY_PENDING

@@ -467,7 +467,7 @@ void snapshot_take(struct daemon *d, const struct qd_state *state, uint64_t now_
 	s->maintenance_s = qd_maintenance_s(state, now_ms);
 	s->pacemaker = pacemaker_watch_current(&d->pacemaker, d->cs_state.members);
 	s->has_guests = d->pacemaker.on_proxmox && s->pacemaker.state == SURVEY_ABSENT;
-	s->pacemaker_ms = d->pacemaker.survey_ms;
+	s->pacemaker_ms = pacemaker_watch_known_ms(&d->pacemaker);
 	s->fence_node = state->fenced.victim;
 	s->fence_result = state->fenced.result;
 	s->fence_ms = state->fenced.ms;

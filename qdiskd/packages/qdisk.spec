@@ -13,7 +13,7 @@ License:        BSD-3-Clause
 Source0:        %{name}-%{version}.tar.gz
 BuildRequires:  gcc make pkgconfig systemd-rpm-macros corosynclib-devel >= 3.1.1 libqb-devel
 BuildRequires:  libaio-devel libblkid-devel libxml2-devel json-c-devel zlib-devel
-BuildRequires:  pacemaker-libs-devel
+BuildRequires:  pacemaker-libs-devel glib2-devel
 # The unit tests need these.
 BuildRequires:  libcmocka-devel util-linux
 Requires:       corosync >= 3.1.1

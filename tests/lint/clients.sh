@@ -29,6 +29,7 @@ c_statements() {
 unchecked_connections() {
 	c_statements | sed -E 's/CS_CONNECT\("([a-z]+)",[A-Za-z_]+,(corosync_)?\1_(model_)?initialize(_map)?//
 		s/ipc_owner_check\(IPC_PACEMAKER,IPC_FENCER,[A-Za-z]+\)!=0\|\|fencer->cmds->connect//
+		s/(ipc_owner_check\(IPC_PACEMAKER,"cib_r[wo]",NULL\)!=0\|\|){2}cib->cmds->signon//
 		s/"[^"]*"|cpg_iteration_initialize//g' |
 		grep -E '_initialize(_map)?\>|qb_ipcc_connect|cmds->(connect|signon)|_connect_retry|\<pcmk_[a-z_]+\(|crm_ipc_'
 }
@@ -86,6 +87,7 @@ check check_of_another_socket_is_found is_found qdiskd/io/corosync/cfg.c \
 	'rc = CS_CONNECT("quorum", NULL, votequorum_initialize(&h, NULL));'
 check function_pointer_is_found is_found cman-shim/libcman/conn.c 'open = cpg_initialize;'
 check connection_to_the_fencer_is_found is_found qdiskd/io/pacemaker/fencer_client.c 'f->cmds->connect(f, "x", NULL);'
+check connection_to_the_cib_is_found is_found qdiskd/io/pacemaker/cib_watcher.c 'cib->cmds->signon(cib, "x", cib_query);'
 check tool_in_c_is_found is_found qdiskd/io/pacemaker/tools.c '{ .agent = "crm_mon", .args = { "-1" } }'
 # shellcheck disable=SC2016	# a line of a script
 check tool_in_a_script_is_found is_found heuristics/qdisk-owner 'x="$(timeout 3 crm_node --list)"'

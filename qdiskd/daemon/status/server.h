@@ -274,7 +274,7 @@ struct status_snapshot {
 	qd_mask storage_fails; /* those of them whose reads end with errors, and do not hang */
 	char lost_device[QD_PATH_LEN]; /* such a device, if this node is one of them */
 	struct survey pacemaker;
-	uint64_t pacemaker_ms; /* when that survey ended */
+	uint64_t pacemaker_ms; /* when that survey was last known to hold */
 	bool has_guests; /* the services are guests of Proxmox VE, and not Pacemaker's resources */
 	enum status_suspension suspension;
 	bool fences;	     /* the daemon is configured to fence failed nodes */

@@ -12,6 +12,7 @@
 
 #include "io/config/agent_args.h"
 #include "io/pacemaker/cib.h"
+#include "io/pacemaker/cib_watcher.h"
 #include "io/pacemaker/fencer_client.h"
 #include "io/system/libexec.h"
 
@@ -309,6 +310,13 @@ int fence_listener_start(struct fence_helper *helper, struct runner *runner, uin
 	_Static_assert((char)LISTENER_VIEW == (char)FENCE_MSG_SURVEY, "a view is a survey");
 	_Static_assert((char)LISTENER_WARNING == (char)FENCE_MSG_OUTPUT, "a warning is output");
 	return program_start(helper, runner, FENCER_CLIENT, command, now_ms);
+}
+
+int cib_watcher_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+{
+	const struct runner_command command = { .deadline_ms = UINT32_MAX };
+
+	return program_start(helper, runner, CIB_WATCHER, command, now_ms);
 }
 
 void fence_helper_stop(struct fence_helper *helper, struct runner *runner)

@@ -192,6 +192,10 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
  * io/pacemaker/fencer_client.h. It has no outcome, so its end is always reported as a failure. */
 int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms);
 
+/** Start the CIB watcher likewise. Its reports arrive as messages of the kind FENCE_MSG_SURVEY; see
+ * io/pacemaker/cib_watcher.h. */
+int cib_watcher_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms);
+
 /**
  * Ask the helper, if it is running, to end as soon as that is safe. `done` is still called, with
  * FENCE_FAILED if the task has no result by then.

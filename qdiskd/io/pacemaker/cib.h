@@ -110,7 +110,8 @@ struct cib {
 	 * qdisk-saved-priority-fencing-delay is not zero. 'qdisk-tool add-disk' moves the first property
 	 * to the second, which Pacemaker ignores. */
 	bool compares_priorities;
-	bool defines_device;   /* there is a fence device, even if it is disabled */
+	bool has_dates;	     /* a rule makes a property or a node's attribute depend on the time */
+	bool defines_device; /* there is a fence device, even if it is disabled */
 	bool has_health_agent; /* a clone runs ocf:qdisk:health, and is not disabled */
 	bool has_health_rule; /* a location constraint tests for a missing and a red qdisk-health */
 	uint32_t timeout_ms;  /* the longest fencing timeout, at most QD_MS_MAX; 0 if none */

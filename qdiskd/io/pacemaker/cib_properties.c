@@ -36,6 +36,11 @@ static void timeouts_read(const xmlNode *top, struct cib *cib)
 	}
 }
 
+static bool has_dates(const xmlNode *section)
+{
+	return xml_below(section, section, "date_expression");
+}
+
 void cib_properties_read(struct cib *cib)
 {
 	const xmlNode *top = cib->tree->configuration;
@@ -54,5 +59,6 @@ void cib_properties_read(struct cib *cib)
 	cib->delayed_by_priority = cib_longest_ms(options, CIB_PRIORITY_DELAY) > 0;
 	cib->compares_priorities = cib->delayed_by_priority ||
 				   cib_longest_ms(options, CIB_SAVED CIB_PRIORITY_DELAY) > 0;
+	cib->has_dates = has_dates(options) || has_dates(xml_child(top, "nodes"));
 	timeouts_read(top, cib);
 }

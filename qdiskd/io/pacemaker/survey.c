@@ -38,7 +38,8 @@
 	X(delayed_by_priority) \
 	X(cib_exceeds) \
 	X(operation_limit_ms) \
-	X(shortest_timeout_ms)
+	X(shortest_timeout_ms) \
+	X(has_dates)
 /* clang-format on */
 
 void survey_format(const struct survey *survey, char *ret_text, size_t size)

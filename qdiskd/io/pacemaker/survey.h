@@ -29,6 +29,7 @@ struct survey {
 	bool needs_quorum; /* it is not stopped, and cib_fencing_needs_quorum() may be true */
 	bool may_leave_running; /* cib_fencing_may_leave_running() is true for the CIB file */
 	bool may_only_isolate;	/* so is cib_fencing_may_only_isolate() */
+	bool has_dates;		/* the state can change with the time, while the CIB does not */
 	bool has_dlm;		/* a resource in the CIB file runs DLM or needs it */
 	/* Pacemaker has a means of fencing, even if that is switched off at present. This and
 	 * the next flag are also true if the CIB file cannot be read. */

@@ -49,6 +49,7 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 	survey.may_only_isolate = cib && cib_fencing_may_only_isolate(cib);
 	survey.delayed_by_priority = cib && cib->delayed_by_priority;
 	survey.has_dlm = cib && cib->has_dlm;
+	survey.has_dates = cib && cib->has_dates;
 	survey.would_fence = !cib || cib->defines_device || cib->watchdog_fences;
 	survey.no_startup_fencing = !cib || cib->no_startup_fencing;
 	survey.only_fence_qdisk = cib && cib->device_count && !cib->watchdog_fences;

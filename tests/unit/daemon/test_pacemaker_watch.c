@@ -11,9 +11,11 @@
 
 #include "daemon_fixture.h"
 #include "daemon/fencing_input.h"
+#include "io/pacemaker/cib_watcher.h"
 
 static struct survey pacemaker; /* what the helper finds */
 static bool helper_crashes;
+static bool cib_answers; /* to the watcher's queries */
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
@@ -29,6 +31,17 @@ int fence_listener_start(struct fence_helper *helper, struct runner *runner, uin
 	(void)runner, (void)now_ms;
 	helper->running = true;
 	return 0;
+}
+
+int cib_watcher_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+{
+	return fence_listener_start(helper, runner, now_ms);
+}
+
+static void watcher_says(const char *word)
+{
+	assert_true(d.pacemaker.watcher.running);
+	d.pacemaker.watcher.on_message(d.pacemaker.watcher.arg, FENCE_MSG_SURVEY, word);
 }
 
 void fence_monitor_test_soon(struct daemon *daemon, uint32_t id)
@@ -62,6 +75,8 @@ static unsigned pass(unsigned seconds)
 
 	while (seconds--) {
 		clock_ms += 1000;
+		if (cib_answers && clock_ms / 1000 % CIB_WATCHER_PERIOD_S == 0)
+			watcher_says(CIB_WATCHER_ANSWERS);
 		tick();
 		if (!helper->running)
 			continue;
@@ -79,7 +94,7 @@ static unsigned pass(unsigned seconds)
 static void setup(void)
 {
 	memset(&d, 0, sizeof(d));
-	helper_crashes = false;
+	helper_crashes = cib_answers = false;
 	d.params.node_id = 1;
 	d.params.nodes = d.cs_state.members = 3;
 	d.pacemaker.watching = d.pacemaker.outdated = true;
@@ -95,7 +110,66 @@ static void idle(void)
 	(void)pass(10);
 }
 
-CASE(idle_cluster_is_surveyed_twice_a_minute, idle, is(pass(600), 20))
+/* ---- The CIB watcher ---- */
+
+static void watched(void)
+{
+	idle();
+	cib_answers = true;
+}
+
+static uint64_t survey_age_ms(void)
+{
+	return clock_ms - pacemaker_watch_known_ms(&d.pacemaker);
+}
+
+CASE(idle_cluster_is_not_surveyed, watched, is(pass(600), 0), assert_true(survey_age_ms() <= 10000))
+CASE(survey_expires_if_the_cib_manager_does_not_answer, idle, is(pass(600), 20))
+CASE(survey_expires_if_the_cib_file_is_not_watched, watched, d.pacemaker.watching = false,
+     d.pacemaker.missing_logged = true, is(pass(600), 20))
+CASE(survey_expires_if_a_rule_depends_on_the_time, watched,
+     pacemaker.has_dates = d.pacemaker.outdated = true, is(pass(600), 20))
+CASE(unclear_survey_expires, watched, helper_crashes = d.pacemaker.outdated = true, (void)pass(100),
+     is(pass(600), 20))
+
+TEST(change_of_an_idle_cib_causes_one_survey_at_once, watched)
+{
+	(void)pass(100);
+	watcher_says(CIB_WATCHER_CHANGED);
+	is(pass(1), 1);
+	is(pass(600), 0);
+}
+
+TEST(change_that_closely_follows_a_survey_is_not_lost, watched)
+{
+	watcher_says(CIB_WATCHER_CHANGED);
+	is(pass(30), 1);
+	is(pass(600), 0);
+}
+
+TEST(cib_that_changes_all_the_time_is_surveyed_twice_a_minute, watched)
+{
+	unsigned surveys = 0;
+
+	for (unsigned second = 0; second < 600; second++) {
+		watcher_says(CIB_WATCHER_CHANGED);
+		surveys += pass(1);
+	}
+	is(surveys, 20);
+}
+
+TEST(watcher_that_has_ended_is_replaced_with_the_next_survey, watched)
+{
+	struct fence_helper *watcher = &d.pacemaker.watcher;
+
+	(void)pass(100);
+	cib_answers = watcher->running = false;
+	watcher->done(watcher->arg, FENCE_FAILED, clock_ms);
+	is(pass(1), 1);
+	assert_true(watcher->running);
+}
+
+/* ---- What the engine is told ---- */
 
 TEST(stopping_daemon_does_not_claim_a_pacemaker_whose_fencer_has_gone, idle)
 {

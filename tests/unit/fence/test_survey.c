@@ -229,6 +229,16 @@ TEST(survey_reports_dlm, setup)
 	assert_true(survey_of("<template id='d' type='controld'/>")->has_dlm);
 }
 
+TEST(survey_reports_a_property_that_depends_on_the_time, setup)
+{
+	cib_write("<rule id='r'><expression attribute='a'/></rule>" MAINTENANCE, "");
+	take(0, "", "");
+	assert_false(survey.has_dates);
+	cib_write("<rule id='r'><date_expression operation='gt'/></rule>" MAINTENANCE, "");
+	take(0, "", "");
+	assert_true(survey.has_dates);
+}
+
 static bool may_leave_running(const char *properties, const char *devices, int exit_status)
 {
 	cib_write(properties, devices);

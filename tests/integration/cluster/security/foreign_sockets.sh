@@ -94,6 +94,8 @@ other_programs_begin_no_handshake() {
 	[ $code = 0 ]
 	on 1 qdisk-fencer-client query pdu n2 5
 	[ $code = 121 ]
+	on 1 qdisk-cib-watcher
+	[ $code = 1 ]
 	warns qdisk-top-priority 1
 	warns env HA_RSCTMP=/run ocf-health start
 	on 1 qdisk-setup-helper lock

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* The reports of the CIB watcher, which tells qdiskd whether a new survey of Pacemaker could find
+ * anything. Each is one line: "V", a space, and one of the words below. */
+#ifndef QD_PACEMAKER_CIB_WATCHER_H
+#define QD_PACEMAKER_CIB_WATCHER_H
+
+/** The name of the program. */
+#define CIB_WATCHER "qdisk-cib-watcher"
+
+/** The CIB, including its status section, has changed. This is also the first report. */
+#define CIB_WATCHER_CHANGED "changed"
+
+/** The CIB manager has just answered a query. This is reported every CIB_WATCHER_PERIOD_S. */
+#define CIB_WATCHER_ANSWERS "answers"
+
+/** The period of those queries, in seconds. */
+#define CIB_WATCHER_PERIOD_S 10u
+
+#endif
