@@ -60,7 +60,7 @@ static bool methods_decide(const struct cib *cib)
 }
 
 /* Explain what no-quorum-policy means for a brief loss of quorum, which a quorum disk can cause. */
-static void policy_check(const struct cib *cib, const struct qd_params *p,
+static void policy_check(struct fence_session *s, const struct cib *cib, const struct qd_params *p,
 			 struct check_report *report)
 {
 	static const char freeze[] = "set the cluster property no-quorum-policy=freeze";
@@ -68,7 +68,7 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 		"unless a cluster file system needs freeze, set the cluster property no-quorum-policy=stop";
 	static const char power[] =
 		"use fencing that always turns the node off; keep the policy, because DLM needs it";
-	const bool powers_off = tool_check_powers_off(cib, p->nodes);
+	const bool powers_off = s && fence_pacemaker_powers_off(s, cib, p->nodes);
 	const bool may_freeze = p->node_count <= 2 || cib->has_dlm;
 	const bool should_freeze = may_freeze && powers_off;
 
@@ -104,12 +104,12 @@ static void policy_check(const struct cib *cib, const struct qd_params *p,
 			"Pacemaker's no-quorum-policy is not freeze, so a brief loss of quorum, as when qdiskd restarts on the last running node, interrupts the services");
 }
 
-static void fence_devices_check(const struct cib *cib, struct check_inputs *inputs,
-				struct check_report *report)
+static void fence_devices_check(struct fence_session *s, const struct cib *cib,
+				struct check_inputs *inputs, struct check_report *report)
 {
 	if (cib_has_fencing(cib, NULL)) {
 		if (inputs->params->outage_mode)
-			tool_check_power_devices(cib, inputs, report);
+			tool_check_power_devices(s, cib, inputs, report);
 	} else if (cib->defines_device && cib->device_count == 0) {
 		check_add_finding(report, QD_SEV_ERROR, "no-stonith",
 				  "enable them: pcs stonith enable DEVICE",
@@ -138,7 +138,8 @@ static void health_check(const struct cib *cib, struct check_report *report)
 			"no service has the location rule of ocf_qdisk_health(7), so Pacemaker may start services on a node whose heuristics fail");
 }
 
-const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report)
+const struct cib *tool_check_pacemaker(struct fence_session *s, struct check_inputs *inputs,
+				       struct check_report *report)
 {
 	static struct cib cib; /* large */
 	char error[CONFIG_ERROR_LEN];
@@ -162,9 +163,9 @@ const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check
 	inputs->fence_qdisk = has_fence_qdisk(&cib);
 	inputs->may_use_health = cib.has_health_agent && cib.has_health_rule;
 	inputs->stonith_off = cib.fencing_disabled;
-	policy_check(&cib, inputs->params, report);
+	policy_check(s, &cib, inputs->params, report);
 	if (!cib.fencing_disabled)
-		fence_devices_check(&cib, inputs, report);
+		fence_devices_check(s, &cib, inputs, report);
 	if (inputs->config->heuristic_count || cib.has_health_rule)
 		health_check(&cib, report);
 	return &cib;

@@ -2,29 +2,21 @@
 /* Asks the fence agents whether they cut the power, for `qdisk-tool check`. */
 #include "cmd_check.h"
 
-#include "io/fence/session.h"
-
 static void message_ignore(void *arg, enum fence_msg kind, const char *text)
 {
 	(void)arg, (void)kind, (void)text;
 }
 
-bool tool_check_powers_off(const struct cib *cib, qd_mask nodes)
+struct fence_session *tool_check_session_new(const struct qd_config *config)
 {
-	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
-	struct fence_session *s = fence_session_new(&task, NULL, message_ignore, NULL);
-	const bool safe = s && fence_pacemaker_powers_off(s, cib, nodes);
+	const struct fence_task task = fence_task_of(config, /* node_id */ 0, /* self_id */ 0, "");
 
-	fence_session_free(s);
-	return safe;
+	return fence_session_new(&task, NULL, message_ignore, NULL);
 }
 
-void tool_check_power_devices(const struct cib *cib, const struct check_inputs *inputs,
-			      struct check_report *report)
+void tool_check_power_devices(struct fence_session *s, const struct cib *cib,
+			      const struct check_inputs *inputs, struct check_report *report)
 {
-	const struct fence_task task = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
-	struct fence_session *s = fence_session_new(&task, NULL, message_ignore, NULL);
-
 	for_each_node (id, s ? inputs->params->nodes : 0) {
 		const struct cib_node *node = cib_node_find(cib, id, "");
 
@@ -38,15 +30,11 @@ void tool_check_power_devices(const struct cib *cib, const struct check_inputs *
 				"that is known to turn %.64s off",
 				node->name);
 	}
-	fence_session_free(s);
 }
 
-qd_mask tool_check_outage_fencing(const struct check_inputs *inputs, const struct cib *cib,
-				  struct check_report *report)
+qd_mask tool_check_outage_fencing(struct fence_session *s, const struct check_inputs *inputs,
+				  const struct cib *cib, struct check_report *report)
 {
-	const struct fence_task task =
-		fence_task_of(inputs->config, /* node_id */ 0, /* self_id */ 0, "");
-	struct fence_session *s = fence_session_new(&task, NULL, message_ignore, NULL);
 	qd_mask nodes = 0;
 
 	for_each_node (id, s ? inputs->params->nodes : 0) {
@@ -64,6 +52,5 @@ qd_mask tool_check_outage_fencing(const struct check_inputs *inputs, const struc
 				qd_config_node_of(inputs->config, id)->name);
 		}
 	}
-	fence_session_free(s);
 	return nodes;
 }

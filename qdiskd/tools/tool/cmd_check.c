@@ -177,6 +177,7 @@ int cmd_check(const struct options *o)
 {
 	static struct check_context all, *const g = &all;
 	int rc = read_config(g, choose_file(o->where));
+	struct fence_session *session;
 	const struct cib *cib;
 	qd_mask outliving = 0;
 
@@ -190,11 +191,13 @@ int cmd_check(const struct options *o)
 	(void)qd_params_resolve(&g->config, &g->corosync, &g->params, &g->findings);
 	tool_check_disk(&g->config, &g->inputs.disk);
 	tool_check_paths(&g->inputs.disk, &g->host);
-	cib = tool_check_pacemaker(&g->inputs, &g->host);
+	session = tool_check_session_new(&g->config);
+	cib = tool_check_pacemaker(session, &g->inputs, &g->host);
 	if (!g->config.corosync_conf_only)
 		check_fence_agents(g->config.file, &g->host);
 	if (g->params.outage_mode)
-		outliving = tool_check_outage_fencing(&g->inputs, cib, &g->host);
+		outliving = tool_check_outage_fencing(session, &g->inputs, cib, &g->host);
+	fence_session_free(session);
 	tool_check_fence_host(&g->config, cib, &g->host);
 	tool_check_units(&g->host);
 	g->loopback = hosts_loopback_local(&g->config);

@@ -9,6 +9,7 @@
 
 #include "core/check/disk_report.h"
 #include "options.h"
+#include "io/fence/session.h"
 #include "io/pacemaker/cib.h"
 #include "daemon/status/writer.h"
 
@@ -64,21 +65,28 @@ void tool_check_device(dev_t rdev, struct check_disk_info *ret_disk);
 void tool_check_paths(struct check_disk_info *disk, struct check_report *report);
 
 /**
+ * Begin the session `s` of the next three functions. They share it because it keeps an agent's
+ * metadata, and running the agent for that is most of the cost of a check.
+ *
+ * @return the session, which the caller frees with fence_session_free(); NULL if there are no resources
+ *         for one. Those functions then ask no agent.
+ */
+struct fence_session *tool_check_session_new(const struct qd_config *config);
+
+/**
  * Inspect the fencing and quorum settings in Pacemaker's CIB. Does nothing if there is no CIB file.
  *
  * @param[in,out] inputs  receives the members that describe Pacemaker
  * @param report          receives warnings about fence delays, or about a CIB that cannot be read
  * @return the CIB's contents in static memory, or NULL if there is no CIB that can be read
  */
-const struct cib *tool_check_pacemaker(struct check_inputs *inputs, struct check_report *report);
-
-/** Return true if Pacemaker's fencing always turns these nodes off, as "add-disk" judges it. */
-bool tool_check_powers_off(const struct cib *cib, qd_mask nodes);
+const struct cib *tool_check_pacemaker(struct fence_session *s, struct check_inputs *inputs,
+				       struct check_report *report);
 
 /** Report each node without a power device, which outage mode needs and a node that was added later
  * may lack. */
-void tool_check_power_devices(const struct cib *cib, const struct check_inputs *inputs,
-			      struct check_report *report);
+void tool_check_power_devices(struct fence_session *s, const struct cib *cib,
+			      const struct check_inputs *inputs, struct check_report *report);
 
 /**
  * Find the nodes after whose fencing outage mode would give no vote, and warn of those that have
@@ -87,8 +95,8 @@ void tool_check_power_devices(const struct cib *cib, const struct check_inputs *
  * @param cib  the result of tool_check_pacemaker()
  * @return those nodes
  */
-qd_mask tool_check_outage_fencing(const struct check_inputs *inputs, const struct cib *cib,
-				  struct check_report *report);
+qd_mask tool_check_outage_fencing(struct fence_session *s, const struct check_inputs *inputs,
+				  const struct cib *cib, struct check_report *report);
 
 /**
  * Return true if the cluster is a pair whose nodes race to fence each other in a partition without

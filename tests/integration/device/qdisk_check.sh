@@ -523,6 +523,14 @@ script_in_cib() {
 	rm "$tmp/cib"
 	[ $rc = 0 ] && [ "$(sort -u "$tmp/shots")" = "[] action=metadata" ]
 }
+# qdiskd runs the check every five minutes, and a real agent needs a tenth of a second to start.
+agent_in_cib_runs_once() {
+	agent_make counted "echo \"[\$*]\" >> '$tmp/runs'; cat '$tmp/power.xml'"
+	conf "$dev" 'outage_mode="1"' && cib_with fence_counted && checked 0 -c "$tmp/conf"
+	local rc=$?
+	rm "$tmp/cib"
+	[ $rc = 0 ] && [ "$(cat "$tmp/runs")" = "[]" ]
+}
 # The real fence_ipmilan runs a stand-in for ipmitool, which records its arguments.
 wrapper_of_the_manual() {
 	sed -n '/^#!\/bin\/sh/,/^\.Ed/ { /^\./d; p; }' ../../../man/qdisk-from-cman.7 |
@@ -654,7 +662,7 @@ with_daemon() {
 fence_without_file() { tool 3 test-fence && grep -q 'there is no fence device to test' "$tmp/err"; }
 fence_usage() { tool 2 test-fence --json -c "$tmp/conf" && tool 2 test-fence n1 n2 && tool 2 check --all && tool 1 test-fence -c "$tmp/conf" n9; }
 
-plan 63
+plan 64
 agents_make
 loop 1M 512
 check check_passes_with_valid_disk good_lun
@@ -712,6 +720,7 @@ check unknown_script_is_not_run_and_is_reported_as_untested script_is_untested
 check agent_with_option_instead_of_action_is_reported old_option
 check pair_that_could_not_start_alone_is_warned lone_start
 check script_in_the_cib_is_asked_as_pacemaker_asks_it script_in_cib
+check agent_in_the_cib_is_asked_for_its_metadata_once agent_in_cib_runs_once
 check wrapper_of_the_manual_passes_the_action_on wrapper_of_the_manual
 check fence_delays_are_reported_unless_they_are_zero delays
 check fence_delay_is_not_reported_while_quorum_is_ignored delay_is_needed
