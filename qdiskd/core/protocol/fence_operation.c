@@ -243,7 +243,9 @@ static bool another_is_at_work(const struct qd_state *s, uint32_t id, const stru
 
 	if (m->news.failed_ms > m->op.attempt.began_ms)
 		return false;
-	if (m->op.caller_ms)
+
+	/* Pacemaker kills a fence_qdisk that has timed out, which then reports nothing. */
+	if (m->op.caller_ms > m->news.failed_ms)
 		return true;
 	if (in->now_ms >= stated_ms + FENCER_ANSWER_MS && !qd_has(s->means.no_methods, id))
 		return false;

@@ -82,6 +82,10 @@ CASE(operation_that_stays_pending_for_good_does_not_prevent_fencing, with_device
 CASE(fence_qdisk_is_never_kept_waiting_by_an_operation_that_waits_for_it, with_methods,
      pacemaker_is_fencing(), is(request(3), QD_FENCE_STATUS_ALLOWED), ends(SUCCESS), stage_is(IDLE),
      is(m.fences, 0))
+CASE(killed_fence_qdisk_does_not_keep_a_later_operation_waiting, with_methods,
+     is(request(3), QD_FENCE_STATUS_ALLOWED), cycle(), hears(FAILED), dies(), stage_is(METHODS))
+CASE(fence_qdisk_that_follows_a_failure_is_waited_for, with_methods, hears(FAILED), cycle(),
+     is(request(3), QD_FENCE_STATUS_ALLOWED), dies(), stage_is(WAITING))
 CASE(dropped_node_is_left_to_the_controller_for_three_seconds, with_devices,
      means.controller_fences = true, members_become(N1_N2), dies(), cycles(2 * SECOND),
      stage_is(WAITING), cycles(SECOND), stage_is(REQUEST))
