@@ -6,10 +6,12 @@
  * they concern the engine. The public thread has no way to reach the main loop. */
 #include "status_thread.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <linux/close_range.h>
 #include <poll.h>
 #include <signal.h>
+#include <stddef.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <time.h>
@@ -177,12 +179,24 @@ static void on_request(int fd, void *data)
 		   MSG_DONTWAIT | MSG_NOSIGNAL);
 }
 
+/* Leave out the unused rows, which are nine tenths of a pair's snapshot. */
+static void snapshot_copy(struct status_snapshot *to, const struct status_snapshot *from)
+{
+	static_assert(offsetof(struct status_snapshot, node) + sizeof(to->node) +
+				      sizeof(to->heuristic) ==
+			      sizeof(*to),
+		      "only the tables follow");
+	memcpy(to, from, offsetof(struct status_snapshot, node));
+	memcpy(to->node, from->node, from->node_count * sizeof(to->node[0]));
+	memcpy(to->heuristic, from->heuristic, from->heuristic_count * sizeof(to->heuristic[0]));
+}
+
 /* Never wait for the lock, because the server thread has low priority and may be preempted. */
 static void publish(struct published *to, const struct status_snapshot *snapshot)
 {
 	if (pthread_mutex_trylock(&to->lock) != 0)
 		return; /* the thread is copying the snapshot; it gets the next cycle's */
-	to->snapshot = *snapshot;
+	snapshot_copy(&to->snapshot, snapshot);
 	to->expires_ms = daemon_now_ms() + qd_heartbeat_timeout_ms(&snapshot->timings);
 	(void)pthread_mutex_unlock(&to->lock);
 }

@@ -227,11 +227,6 @@ struct status_snapshot {
 
 	struct qd_corosync corosync; /* `connected` is false while corosync is stalled */
 
-	uint32_t node_count;
-	struct status_node node[QD_NODE_MAX];
-	uint32_t heuristic_count;
-	struct status_heuristic heuristic[QD_HEURISTICS_MAX];
-
 	uint32_t read_us, write_us;    /* latencies of the last read and the last write */
 	struct qd_latencies latencies; /* of the last 64 requests, and since startup */
 	uint64_t io_since_ms;	       /* when the I/O in flight began; 0 if there is none */
@@ -286,6 +281,11 @@ struct status_snapshot {
 	uint64_t cycles, late_ticks;
 	uint64_t start_ms; /* when the daemon started */
 	uint64_t wall_s;   /* wall-clock time of the last cycle, for the status_file */
+
+	/* The tables come last, so that their unused rows need not be copied after each cycle. */
+	uint32_t node_count, heuristic_count;
+	struct status_node node[QD_NODE_MAX];
+	struct status_heuristic heuristic[QD_HEURISTICS_MAX];
 };
 
 /* ---- The socket ---- */
