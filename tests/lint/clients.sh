@@ -30,6 +30,8 @@ unchecked_connections() {
 	c_statements | sed -E 's/CS_CONNECT\("([a-z]+)",[A-Za-z_]+,(corosync_)?\1_(model_)?initialize(_map)?//
 		s/ipc_owner_check\(IPC_PACEMAKER,IPC_FENCER,[A-Za-z]+\)!=0\|\|fencer->cmds->connect//
 		s/(ipc_owner_check\(IPC_PACEMAKER,"cib_r[wo]",NULL\)!=0\|\|){2}cib->cmds->signon//
+		s/ipc_owner_check\(IPC_PACEMAKER,"pacemakerd",NULL\)==0&&pcmk_connect_ipc//
+		s/pcmk_(new|free)_ipc_api//
 		s/"[^"]*"|cpg_iteration_initialize//g' |
 		grep -E '_initialize(_map)?\>|qb_ipcc_connect|cmds->(connect|signon)|_connect_retry|\<pcmk_[a-z_]+\(|crm_ipc_'
 }

@@ -38,7 +38,7 @@ qdiskd/io/system        program    qb
 qdiskd/io/disk          stateless  libaio.h blkid
 qdiskd/io/config        program    libxml
 qdiskd/io/corosync      stateless  corosync
-qdiskd/io/pacemaker     stateless  crm glib-unix.h libxml
+qdiskd/io/pacemaker     stateless  crm glib.h libxml
 qdiskd/io/fence         stateless
 qdiskd/daemon/status    stateless
 qdiskd/daemon           program
@@ -61,7 +61,7 @@ pure_calls='^(snprintf|crc32_z|(mem|str)[a-z]*|__(mem|str|snprintf|vsnprintf)[a-
 impure_calls='^(mem(align|fd_create|frob)|str(n?dup|tok|error|signal|fry))$'
 
 # The headers of third-party libraries. Any other <header> is a system header.
-libraries='^(libaio[.]h|glib-unix[.]h|zlib[.]h|(qb|blkid|libxml|corosync|crm|json-c)/)'
+libraries='^(libaio[.]h|glib[.]h|zlib[.]h|(qb|blkid|libxml|corosync|crm|json-c)/)'
 
 # The modules of the daemon that receive only their own state, and must not see struct daemon.
 leaf_modules='clock eventlog instance_lock log_backoff process reboot_policy reply status_thread'

@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * qdisk-cib-watcher: report each change of the live CIB; see cib_watcher.h. The program exits when
- * Pacemaker's CIB manager stops or does not answer, and when the reader of its output is gone.
+ * Pacemaker stops or does not answer, and when its parent is gone.
  *
  * It is not part of the fencer's listener, because a call to a CIB manager that hangs would hold up the
  * news of a fencing.
  */
 #include "cib_watcher.h"
 
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <unistd.h>
+#include <sys/prctl.h>
 
 #include <crm/cib.h>
-#include <glib-unix.h>
+#include <crm/common/ipc.h>
+#include <glib.h>
 
 #include "io/system/ipc_owner.h"
 
@@ -37,18 +39,28 @@ static void on_disconnect(gpointer data)
 	exit(EXIT_SUCCESS);
 }
 
-static gboolean on_reader_gone(int fd, GIOCondition condition, gpointer data)
+/* Only a running pacemakerd completes the handshake of a new connection. */
+static bool pacemakerd_answers(void)
 {
-	(void)fd, (void)condition, (void)data;
-	exit(EXIT_SUCCESS);
+	pcmk_ipc_api_t *api = NULL;
+	bool answers;
+
+	if (pcmk_new_ipc_api(&api, pcmk_ipc_pacemakerd) != pcmk_rc_ok)
+		return false;
+	answers = ipc_owner_check(IPC_PACEMAKER, "pacemakerd", NULL) == 0 &&
+		  pcmk_connect_ipc(api, pcmk_ipc_dispatch_sync) == pcmk_rc_ok;
+	pcmk_free_ipc_api(api);
+	return answers;
 }
 
-/* A CIB manager that hangs is as silent as an idle one, so ask it for the root element alone. */
+/* A daemon that hangs is as silent as an idle one, so ask those that crm_mon needs. The query returns only
+ * the root element. */
 static gboolean on_period(gpointer data)
 {
 	cib_t *cib = data;
 
-	if (cib->cmds->query(cib, NULL, NULL, cib_sync_call | cib_no_children) != 0)
+	if (!pacemakerd_answers() ||
+	    cib->cmds->query(cib, NULL, NULL, cib_sync_call | cib_no_children) != 0)
 		exit(EXIT_FAILURE);
 	report(CIB_WATCHER_ANSWERS);
 	return G_SOURCE_CONTINUE;
@@ -74,6 +86,7 @@ int main(int argc, char **argv)
 		(void)fputs("usage: " CIB_WATCHER "\nThis program is run by qdiskd.\n", stderr);
 		return USAGE;
 	}
+	(void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* cannot fail: a valid signal */
 	cib = cib_new();
 	if (!cib || !subscribe(cib))
 		return EXIT_FAILURE;
@@ -81,7 +94,6 @@ int main(int argc, char **argv)
 	/* The last survey may be older than the subscription. */
 	report(CIB_WATCHER_CHANGED);
 	(void)g_timeout_add_seconds(CIB_WATCHER_PERIOD_S, on_period, cib);
-	(void)g_unix_fd_add(STDOUT_FILENO, G_IO_ERR | G_IO_HUP, on_reader_gone, NULL);
 	g_main_loop_run(g_main_loop_new(NULL, FALSE));
 	return EXIT_SUCCESS;
 }

@@ -10,10 +10,10 @@
 /** The CIB, including its status section, has changed. This is also the first report. */
 #define CIB_WATCHER_CHANGED "changed"
 
-/** The CIB manager has just answered a query. This is reported every CIB_WATCHER_PERIOD_S. */
+/** pacemakerd and the CIB manager have just answered. This is reported every CIB_WATCHER_PERIOD_S. */
 #define CIB_WATCHER_ANSWERS "answers"
 
-/** The period of those queries, in seconds. */
-#define CIB_WATCHER_PERIOD_S 10u
+/** The period at which they are asked, in seconds. */
+#define CIB_WATCHER_PERIOD_S 20u
 
 #endif

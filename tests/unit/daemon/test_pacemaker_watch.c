@@ -123,8 +123,9 @@ static uint64_t survey_age_ms(void)
 	return clock_ms - pacemaker_watch_known_ms(&d.pacemaker);
 }
 
-CASE(idle_cluster_is_not_surveyed, watched, is(pass(600), 0), assert_true(survey_age_ms() <= 10000))
-CASE(survey_expires_if_the_cib_manager_does_not_answer, idle, is(pass(600), 20))
+CASE(idle_cluster_is_not_surveyed, watched, is(pass(600), 0),
+     assert_true(survey_age_ms() <= 1000 * (uint64_t)CIB_WATCHER_PERIOD_S))
+CASE(survey_expires_if_pacemaker_does_not_answer, idle, is(pass(600), 20))
 CASE(survey_expires_if_the_cib_file_is_not_watched, watched, d.pacemaker.watching = false,
      d.pacemaker.missing_logged = true, is(pass(600), 20))
 CASE(survey_expires_if_a_rule_depends_on_the_time, watched,
