@@ -97,7 +97,8 @@ struct qd_fence_op {
 	/* What fence_qdisk has asked for. */
 	uint64_t
 		requested; /* the incarnation whose end Pacemaker is still waiting for; 0 if none */
-	uint64_t caller_ms; /* since when it has been running the peer's methods on this node */
+	uint64_t rejoined_ms; /* when the peer may first have joined since that was recorded */
+	uint64_t caller_ms;   /* since when it has been running the peer's methods on this node */
 };
 
 /** One report of Pacemaker's fencer. */

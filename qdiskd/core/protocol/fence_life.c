@@ -29,6 +29,8 @@ static void return_record(struct qd_state *s, uint32_t id, uint64_t now_ms)
 		m->life.absent_until_ms = now_ms;
 	if (!m->op.attempt.returned_ms)
 		m->op.attempt.returned_ms = now_ms;
+	if (!m->op.rejoined_ms)
+		m->op.rejoined_ms = now_ms;
 	m->op.attempt.voided |= qd_runs_without_disk(s);
 }
 

@@ -243,9 +243,7 @@ static bool another_is_at_work(const struct qd_state *s, uint32_t id, const stru
 
 	if (m->news.failed_ms > m->op.attempt.began_ms)
 		return false;
-
-	/* Pacemaker kills a fence_qdisk that has timed out, which then reports nothing. */
-	if (m->op.caller_ms > m->news.failed_ms)
+	if (m->op.caller_ms)
 		return true;
 	if (in->now_ms >= stated_ms + FENCER_ANSWER_MS && !qd_has(s->means.no_methods, id))
 		return false;
@@ -436,7 +434,7 @@ void fence_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		request_expire(s, id, in->now_ms);
+		request_expire(s, id, in);
 		confirmation_use(s, id, in, out);
 		if (qd_peer_being_fenced(m))
 			operation_advance(s, id, in, out);

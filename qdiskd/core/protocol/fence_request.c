@@ -24,7 +24,7 @@ static bool has_just_booted(const struct qd_peer *m)
 
 /* Return true if a reboot seems to have ended the incarnation that Pacemaker is waiting for. That is as
  * good as fencing, and spares the peer a second reboot. Pacemaker repeats a request that has failed, so
- * this also answers a later one. */
+ * this also answers a later one, until the peer has rejoined. */
 static bool seems_rebooted(const struct qd_peer *m)
 {
 	if (!m->op.requested || m->op.requested == m->block.incarnation)
@@ -36,20 +36,38 @@ static bool seems_rebooted(const struct qd_peer *m)
 
 /* An incarnation is not recorded if it has shut down, or if the peer has been a member since its last
  * heartbeat. The machine may have booted before the request and be running without qdiskd, so that a
- * later start of qdiskd would look like a boot. A return after the request changes nothing. */
-static void request_record(struct qd_peer *m, uint64_t requested_ms)
+ * later start of qdiskd would look like a boot. */
+static void request_record(struct qd_peer *m)
 {
-	if (m->life.returned_ms <= m->last_heartbeat_ms)
-		m->op.requested = m->block.state == QD_STATE_NONE ? 0 : m->block.incarnation;
-	else if (m->life.returned_ms <= requested_ms)
+	if (m->life.returned_ms > m->last_heartbeat_ms)
+		return;
+	m->op.requested = m->block.state == QD_STATE_NONE ? 0 : m->block.incarnation;
+	m->op.rejoined_ms = 0;
+}
+
+/* A request that follows the peer's return may concern the services that it has started since, however
+ * young its qdiskd is. The reboot before that return does not answer it. */
+static void earlier_request_drop(struct qd_peer *m, uint64_t requested_ms)
+{
+	if (m->op.rejoined_ms && m->op.rejoined_ms <= requested_ms)
 		m->op.requested = 0;
 }
 
-void request_expire(struct qd_state *s, uint32_t id, uint64_t now_ms)
+/* Return true if Pacemaker has ended the operation for which fence_qdisk was running. It kills an agent
+ * that has timed out, which then reports nothing, and a later fencing level may still succeed. */
+static bool caller_is_outlived(const struct qd_peer *m, bool pending)
+{
+	const uint64_t ended_ms = max_u64(m->news.fenced.heard_ms, m->news.failed.heard_ms);
+
+	return !pending && max_u64(ended_ms, m->news.confirmed.heard_ms) > m->op.caller_ms;
+}
+
+void request_expire(struct qd_state *s, uint32_t id, const struct qd_input *in)
 {
 	struct qd_peer *m = peer_mut(s, id);
 
-	if (now_ms >= m->op.caller_ms + s->operation_limit_ms)
+	if (in->now_ms >= m->op.caller_ms + s->operation_limit_ms ||
+	    caller_is_outlived(m, qd_has(in->probe.progress.pending, id)))
 		m->op.caller_ms = 0;
 	if (m->op.requested == m->block.incarnation ? peer_fenced(m) || peer_fabric_fenced(m)
 						    : !has_just_booted(m))
@@ -150,15 +168,19 @@ static enum qd_fence_status permission(const struct qd_state *s, uint32_t id)
 enum qd_fence_status qd_fence_request(struct qd_state *s, uint32_t id, uint64_t requested_ms,
 				      uint64_t now_ms)
 {
-	enum qd_fence_status status = qd_fence_check(s, id);
-	const bool fenced =
-		status == QD_FENCE_STATUS_DONE || status == QD_FENCE_STATUS_FABRIC_FENCED;
+	enum qd_fence_status status;
+	bool fenced;
 
-	if (!qd_has(peers(s), id) || seems_rebooted(peer_of(s, id)))
+	if (!qd_has(peers(s), id))
+		return qd_fence_check(s, id);
+	earlier_request_drop(peer_mut(s, id), requested_ms);
+	status = qd_fence_check(s, id);
+	fenced = status == QD_FENCE_STATUS_DONE || status == QD_FENCE_STATUS_FABRIC_FENCED;
+	if (seems_rebooted(peer_of(s, id)))
 		return status;
 	if (fenced && qd_fencing_is_current(s, id, requested_ms))
 		return status;
-	request_record(peer_mut(s, id), requested_ms);
+	request_record(peer_mut(s, id));
 	if (fenced || status == QD_FENCE_STATUS_ALLOWED)
 		status = permission(s, id);
 	if (status != QD_FENCE_STATUS_ALLOWED)

@@ -84,6 +84,12 @@ CASE(fence_qdisk_is_never_kept_waiting_by_an_operation_that_waits_for_it, with_m
      is(m.fences, 0))
 CASE(killed_fence_qdisk_does_not_keep_a_later_operation_waiting, with_methods,
      is(request(3), QD_FENCE_STATUS_ALLOWED), cycle(), hears(FAILED), dies(), stage_is(METHODS))
+CASE(killed_fence_qdisk_is_forgotten_when_a_later_level_succeeds, with_methods,
+     is(request(3), QD_FENCE_STATUS_ALLOWED), cycle(), hears(FENCED), writes_again(NEXT_ONE),
+     cycles(TKO_UP + 2), dies(), stage_is(METHODS))
+CASE(fence_qdisk_outlasts_the_failure_of_another_operation, with_methods,
+     is(request(3), QD_FENCE_STATUS_ALLOWED), m.in.probe.progress.pending = N3, cycle(),
+     hears(FAILED), assert_true(peer_state(3)->op.caller_ms))
 CASE(fence_qdisk_that_follows_a_failure_is_waited_for, with_methods, hears(FAILED), cycle(),
      is(request(3), QD_FENCE_STATUS_ALLOWED), dies(), stage_is(WAITING))
 CASE(dropped_node_is_left_to_the_controller_for_three_seconds, with_devices,

@@ -118,7 +118,7 @@ static void members_become(qd_mask members)
 CASE(late_start_of_qdiskd_does_not_satisfy_the_request, master, stop_heartbeats(3, 2),
      members_become(ALL), answers(ALLOWED), restarts(QD_EXT_BOOTED, 5), answers(ALLOWED))
 
-TEST(request_that_is_repeated_after_the_rejoin_is_satisfied_by_the_reboot, requested)
+TEST(request_from_before_the_rejoin_is_satisfied_by_the_reboot, requested)
 {
 	const uint64_t requested_ms = m.in.now_ms;
 
@@ -127,7 +127,30 @@ TEST(request_that_is_repeated_after_the_rejoin_is_satisfied_by_the_reboot, reque
 	is(qd_fence_request(&m.s, 3, requested_ms, m.in.now_ms), QD_FENCE_STATUS_ALLOWED);
 	m.heartbeating |= qd_bit(3);
 	restarts(QD_EXT_BOOTED, TKO_UP + 3);
-	answers(REBOOTED);
+	is(qd_fence_request(&m.s, 3, requested_ms, m.in.now_ms), QD_FENCE_STATUS_REBOOTED);
+}
+
+/* The first request has failed. The node may have run services for days when the second one comes. */
+TEST(reboot_does_not_satisfy_a_request_that_follows_the_rejoin, requested)
+{
+	stop_heartbeats(3, 2);
+	members_become(ALL);
+	m.heartbeating |= qd_bit(3);
+	restarts(QD_EXT_BOOTED, TKO_UP + 3);
+	answers(ALLOWED);
+}
+
+TEST(later_membership_does_not_hide_the_rejoin, requested)
+{
+	uint64_t requested_ms;
+
+	stop_heartbeats(3, 2);
+	members_become(ALL);
+	requested_ms = m.in.now_ms;
+	members_become(ALL);
+	m.heartbeating |= qd_bit(3);
+	restarts(QD_EXT_BOOTED, TKO_UP + 3);
+	is(qd_fence_request(&m.s, 3, requested_ms, m.in.now_ms), QD_FENCE_STATUS_ALLOWED);
 }
 
 #define is_current() qd_fencing_is_current(&m.s, 3, m.in.now_ms)

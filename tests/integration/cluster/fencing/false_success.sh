@@ -212,8 +212,6 @@ interrupted_request_does_not_hold_up_the_daemon() {
 }
 is_fenced_since_the_start() { [ "$(fence_count "$1" "$since")" != 0 ]; }
 
-# This scenario is the last: for five seconds, its reboot also answers any further request, which
-# qdiskd takes for a repetition.
 reboot_answers_the_request_when_its_agent_has_ended() {
 	cluster_restore
 	configure broken
