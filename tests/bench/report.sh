@@ -117,6 +117,17 @@ times_block() {
 	echo '```'
 }
 
+# Print a table of the failovers that were measured more than once, if there are any.
+spreads() {
+	local size fault peer times rows
+	rows=$(for size in $(sizes); do for fault in "${FAULTS[@]}"; do for peer in "${PEERS[@]}"; do
+		times=$(values "$fault" "$peer" "$size" service | seconds | xargs)
+		[[ $times != *' '* ]] || row "$(size_text "$size")" "${TITLE[$fault]}" "$peer" "${times// /, }"
+	done; done; done)
+	[ -z "$rows" ] || printf '\nThese failovers have several rounds, and all others have one.\n\n%s\n%s\n' \
+		"$(header Cluster Fault Peer 'Rounds, s')" "$rows"
+}
+
 # Print a code block with a bar chart for a pair whose machine is off, with one character per second.
 bars_block() {
 	local size peer
@@ -166,7 +177,7 @@ text=$(
 # The quorum disk compared with other protections against split brain
 
 The nodes run real $(software) in namespaces of one machine ($(machine)),
-one cluster at a time. Commit $(everywhere commit | uniq | xargs), measured on $(everywhere date | span), at a load average of $(everywhere load | span).
+one cluster at a time. qdisk is commit $(values '[^ ]*' qdisk '[^ ]*' commit | uniq | xargs). Measured on $(everywhere date | span), at a load average of $(everywhere load | span).
 Rounds of each measurement: $(rounds). Measurements that did not complete: ${failures:-none}.
 tests/bench/bench.sh and peers.inc define each one, and \`make bench\` repeats them.
 
@@ -183,12 +194,17 @@ A failover is compared with the fastest other peer, and the tolerated pause with
 
 $(targets)
 
+A majority of three nodes keeps its quorum, so Pacemaker fences, and starts the service only after the whole reboot.
+Its reaction and that reboot take about 6 s whatever the arbiter, and a crashed corosync gets 1 s to restart. Without a
+proof, qdisk has nothing to shorten there. With three nodes, a proof also waits for a packet from the other live member,
+which can take a quarter of the token timeout.
+
 ## The times
 
 A failover lasts from the fault until the service runs on another node, and is the median of the rounds. An asterisk
 marks rounds in which the service did not move, as when a node without a cable fences its peer through the disk.
-Pacemaker's controller sleeps for a second whenever it finds its own updates of the CIB still pending, so two
-rounds of one measurement can differ by whole seconds.
+Pacemaker's controller sleeps for a second whenever it finds its own updates of the CIB still pending, and the agent
+polls the BMC once a second, so two rounds of one measurement can differ by whole seconds.
 
 The pause is the longest one tried that neither cost a node nor restarted the service. The tries are a third of the
 token apart, and 0.0 s means that all of them did harm. Near the limit, the outcome depends on the phases of corosync's
@@ -202,6 +218,7 @@ A pair whose machine is off:
 
 $(bars_block)
 $(for size in $(sizes | grep -vx 2.3000); do echo; times_block "$size"; done)
+$(spreads)
 
 ## The cost of an idle minute
 
