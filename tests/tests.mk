@@ -113,8 +113,8 @@ check_long := $(patsubst %,tests/integration/cluster/%.sh, \
 	fencing/pacemaker_news diagnosis/why configuration/edited_files diagnosis/operator_messages \
 	fencing/fence_coordination disk/other_disks configuration/coordinated_restart \
 	manual/troubleshooting configuration/no_cluster_conf fencing/shared_network random/random_faults)
-# This script runs three clusters at once, which would stall the clusters of other lanes for seconds.
-check_alone := tests/integration/cluster/corosync/corosync_model.sh
+# These scripts run three or four clusters at once, which would stall those of other lanes for seconds.
+check_alone := tests/integration/cluster/corosync/corosync_model.sh tests/integration/service/service.sh
 # All scenarios of these scripts are long, so only `make soak SOAK=rounds` runs them.
 check_only_long := tests/integration/cluster/manual/readme_stanza.sh
 check_only_long += tests/integration/cluster/manual/postgresql.sh

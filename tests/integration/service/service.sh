@@ -21,6 +21,9 @@
 # that, or if 'qdisk-tool status' has predicted the wrong outcome. A second test fails if
 # 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
 #
+# A failure after a stall of the machine is treated like that of a scenario; see scenario.sh. A service
+# that has run twice is always a failure.
+#
 # A plain majority loses every even split, so such a case has no run without a quorum disk. The service
 # must run, and only once, and no node of the winning side may be reset or stop it.
 #
@@ -34,6 +37,8 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/rig/tap.sh
 . "$here/../../lib/rig/tap.sh"
+# shellcheck source=tests/lib/rig/stalls.sh
+. "$here/../../lib/rig/stalls.sh"
 # shellcheck source=tests/integration/service/faults.inc
 . "$here/faults.inc"
 # shellcheck source=tests/integration/service/runs.inc
@@ -152,12 +157,20 @@ are_intended() {
 	for count in $3; do [[ " ${intended%%:*} " == *" $count "* ]] || return 1; done
 }
 
-# compare KIND CASE [last]: report whether the case is no worse with this kind of cluster. Without
-# "last", a failure that load can explain is only added to $postponed, because its rerun would
-# discard the failures that are not yet reported.
+# fail NAME TEST KIND CASE: report that this test has failed. One that load can explain is first added
+# to $postponed, because its rerun would discard the failures that are not yet reported.
+fail() {
+	if ! grep -qs 'the service runs twice' "$results/$4.$3.log" && [[ $(result "$3" "$4") != [01]\ 1* ]]; then
+		[ -n "$is_last" ] || { postponed+=("${*:2}"); return; }
+		retry_if_stalled "$1" "$LATE_MS"
+	fi
+	not_ok "$1"
+}
+
+# compare KIND CASE: report whether the case is no worse with this kind of cluster.
 compare() {
 	local name="$2 is no worse with $1" found expected
-	has_results "$1" "$2" || { not_ok "$name"; return; }
+	has_results "$1" "$2" || { fail "$name" compare "$@"; return; }
 	found=$(shortcomings "$1" "$2" | xargs)
 	expected=$(expected_failure "$2")
 	if [ -n "$found" ] && are_intended "$1" "$2" "$found"; then
@@ -168,12 +181,7 @@ compare() {
 		return
 	fi
 	diag "worse in: ${found:-nothing}${expected:+; faults.inc expects: ${expected%%:*}}"
-	# Load changes the downtime of both clusters, and can turn a short fault into a long one.
-	if [[ ${found:-$expected} == downtime* || $2 == short_* ]] && [[ $found != *twice* ]]; then
-		[ "${3:-}" = last ] || { postponed+=("$1 $2"); return; }
-		retry_alone "$2: the result depends on the load of the machine"
-	fi
-	not_ok "$name"
+	fail "$name" compare "$@"
 }
 
 # is_explained KIND CASE
@@ -186,7 +194,7 @@ explain() {	# KIND CASE
 	local name="$2 is explained truthfully with $1"
 	case $(result "$1" "$2") in
 	*' -') skip "$name" "the quorum disk cannot be read" ;;
-	*) check "$name" is_explained "$1" "$2" ;;
+	*) if is_explained "$1" "$2"; then ok "$name"; else fail "$name" explain "$@"; fi ;;
 	esac
 }
 
@@ -209,13 +217,16 @@ for case in "${cases[@]}"; do
 done
 
 runs_prepare
+lateness_begin
 run_missing "$here/observe.sh" "${cases[@]}"
-postponed=()
+lateness_end
+postponed=() is_last=
 for case in "${cases[@]}"; do
 	for kind in $kinds; do
 		compare "$kind" "$case"
 		explain "$kind" "$case"
 	done
 done
-for run in "${postponed[@]}"; do compare "${run% *}" "${run#* }" last; done
+is_last=1
+for test in "${postponed[@]}"; do $test; done
 tap_done

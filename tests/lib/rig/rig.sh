@@ -60,10 +60,6 @@ export LC_ALL=C # in many locales, EPOCHREALTIME has a decimal comma
 # rig_now: print CLOCK_MONOTONIC in nanoseconds. All SINCE arguments are such timestamps.
 rig_now() { "$RIG_BIN/mono"; }
 
-# nap SECONDS: sleep without starting a process.
-exec 8<> <(:)
-nap() { read -r -t "$1" <&8 || :; }
-
 # await SECONDS COMMAND...: run the command every 100 ms until it succeeds, and fail after SECONDS.
 # The limit only ends a test that has failed. To allow for load, choose three times what an idle
 # machine needs at most. A result within the limit therefore does not show that qdiskd has reacted to

@@ -3,6 +3,9 @@
 # scenario.sh: run scenarios. A scenario is a shell function that yields one TAP result. Sourced by
 # rig.sh.
 
+# shellcheck source=tests/lib/rig/stalls.sh
+. "$(dirname "${BASH_SOURCE[0]}")/stalls.sh"
+
 # scenario NAME: run the function NAME in a subshell with "set -e", so that the first failing
 # command fails the scenario. The function finds its start time in $since. Afterward, check that no
 # split brain has been sampled since the previous check.
@@ -22,9 +25,7 @@ scenario() {
 	[ "$LATE_MS" -le "$stall_ms" ] || stall_ms=$LATE_MS
 	# Print the details first: the runner takes the lines before a failure as its reason.
 	[ $verdict = 0 ] || scenario_save "$1"
-	if [ $verdict = 1 ] && [ "$stall_ms" -gt $((${CONF_INTERVAL_MS:-100} / 2)) ]; then
-		retry_alone "$1: the machine stood still for $stall_ms ms"
-	fi
+	[ $verdict != 1 ] || retry_if_stalled "$1" "$stall_ms"
 	if [ $verdict = 0 ]; then
 		ok "$1"
 	else
@@ -56,33 +57,19 @@ scenario_try() {
 	esac
 }
 
-# lateness_begin, lateness_end: measure the longest stall of the machine between the two calls, and
-# store it in LATE_MS. A stall is the overrun of a 20 ms sleep, plus the duration of an occasional
-# read from a plain LUN.
-lateness_begin() {
-	LATE_FILE=$(mktemp "${RIG_TOP:?}/late.XXXXXX")
-	lateness_watch "$LATE_FILE" &
-	LATE_WATCHER=$!
-	disown
+# set_up COMMAND...: run a step that the scenarios depend on, and end the script if it fails. After a
+# stall, the script is repeated as for a scenario.
+set_up() {
+	lateness_begin
+	"$@" || set_up_failed "$*"
+	lateness_end
 }
-lateness_watch() {
-	local since late worst=0 turn=0
-	while :; do
-		since=${EPOCHREALTIME/./}
-		nap 0.02
-		[ $((turn++ % 5)) != 0 ] || [ -z "${RIG_LOOP:-}" ] ||
-			dd if="$RIG_LOOP" of=/dev/null iflag=direct bs=4096 count=1 status=none
-		late=$(((${EPOCHREALTIME/./} - since) / 1000 - 20))
-		[ $late -le $worst ] || { worst=$late; echo $worst >> "$1"; }
-	done
-}
-lateness_end() {
-	# Bash catches other signals. It may then finish a command in which no pattern matches any more,
-	# or run the EXIT trap of its parent.
-	kill -KILL "$LATE_WATCHER"
-	LATE_MS=$(tail -n 1 "$LATE_FILE")
-	LATE_MS=${LATE_MS:-0}
-	rm -f "$LATE_FILE"
+set_up_failed() {
+	lateness_end
+	scenario_save set_up
+	retry_if_stalled "$1" "$LATE_MS"
+	echo "Bail out! $1 has failed"
+	exit 99
 }
 
 # scenario_long NAME: run the scenario only if RIG_LONG is set, as in "make soak SOAK=rounds".

@@ -88,6 +88,20 @@ rerun_keeps_the_evidence() {
 }
 check rerun_prints_the_failed_assertion_and_keeps_the_logs rerun_keeps_the_evidence
 
+# first_setup_fails STALL_MS: print a script whose setup fails in its first run.
+first_setup_fails() {
+	echo ". '$here/../rig/scenario.sh'; lateness_end() { LATE_MS=$1; }"'
+	lateness_begin() { :; }
+	scenario_save() { :; }
+	set_up [ "$attempt" != 1 ]
+	ok a
+	tap_done'
+}
+check setup_that_fails_during_a_stall_is_run_again \
+	counts "After 1 rerun: 1 passed, 0 failed, 0 skipped" "$(first_setup_fails 1000)"
+check setup_that_fails_on_an_idle_machine_is_a_failure \
+	counts "0 passed, 1 failed, 0 skipped" "$(first_setup_fails 5)"
+
 service_logs_are_kept() {
 	RIG_FAILED=$dir counts "After 1 rerun: 1 passed, 0 failed, 0 skipped" "
 		. '$here/../../integration/service/runs.inc'"'

@@ -233,7 +233,7 @@ disk_migration_waits_only_for_node_vote_of_dead_node() {
 }
 
 cluster_start 3 token=3000 interval=100 y=2500 data=4194304
-cluster_restore || { echo "Bail out! no cluster"; exit 99; }
+set_up cluster_restore
 scenario timings_change_on_one_node_after_the_other
 scenario nodes_report_which_configured_values_differ
 scenario device_path_change_requires_a_restart_and_other_changes_apply

@@ -143,7 +143,7 @@ scenario legacy_03_corrupt_slot_concerns_its_own_node_only
 rig_stop
 
 cluster_start 3 transport=udpu
-cluster_restore || { echo "Bail out! the cluster does not start"; exit 99; }
+set_up cluster_restore
 scenario majority_replaces_a_master_whose_corosync_forms_no_membership
 scenario corosync_with_a_stale_view_is_killed
 tap_done

@@ -63,7 +63,7 @@ survivor_keeps_corosync_if_daemon_restarts_before_new_membership() {
 cluster_start 2 token=3000 votes=1 votes_unset=1
 corosync_start 1 2
 qdiskd_start 1 2
-await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree || { echo "Bail out! no cluster"; exit 99; }
+set_up await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S))) two_agree
 scenario stalled_corosync_is_killed_when_vote_is_in_flight
 rig_stop
 

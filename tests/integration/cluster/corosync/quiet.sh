@@ -36,7 +36,7 @@ all_nodes_probe_after_one_way_loss_before_corosync_gives_up_the_token() {
 cluster_start 3 token=10000 interval=200 transport=udpu fence=none
 corosync_start 1 2 3
 qdiskd_start 1 2 3
-await 60 agree 1 2 3 || { echo "Bail out! the cluster does not start"; exit 99; }
+set_up await 60 agree 1 2 3
 scenario idle_cluster_sends_no_messages
 scenario all_nodes_probe_after_one_way_loss_before_corosync_gives_up_the_token
 tap_done

@@ -105,7 +105,7 @@ vote_in_sync_phase_does_not_block_the_adapter() {
 
 rig_start 2 transport=udpu token=1000 votes=1 v=20000 y=20000
 corosync_start 1 2
-await 45 nodes_quorate 1,2 || { echo "Bail out! no ring"; exit 99; }
+set_up await 45 nodes_quorate 1,2
 mkfifo "$RIG_ST/in" "$RIG_ST/out" "$RIG_ST/bare" "$RIG_ST/bare2"
 node_exec 1 "$CS_PROBE" model 200 < "$RIG_ST/in" > "$RIG_ST/out" 2> "$RIG_ST/probe.err" &
 node_exec 1 "$BARE_CLIENT" 1 "$RIG_ST/n1/bare" < "$RIG_ST/bare" 2> "$RIG_ST/bare.err" &

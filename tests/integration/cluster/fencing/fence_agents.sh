@@ -187,9 +187,9 @@ bmc_start 2 || { echo "Bail out! no BMC"; exit 99; }
 conf_agents
 corosync_start 1 2 3
 qdiskd_start 1
-await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) master_is 1 1
+set_up await $((3 * (RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) master_is 1 1
 qdiskd_start 2 3
-await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
+set_up await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agree 1 2 3
 scenario broken_fence_device_is_reported_before_it_is_needed
 scenario unresponsive_fence_device_is_reported_on_every_node
 scenario agent_of_debian_cuts_the_power_over_ipmi

@@ -49,12 +49,14 @@ cluster_replace() {
 	kind=$1
 	diag "KINDS=$kind, $2 nodes"
 	rig_stop
+	lateness_begin
 	set -E
-	trap '[ "$BASH_SUBSHELL" != 0 ] || { scenario_save cluster_make; echo "Bail out! the cluster does not start"; exit 99; }' ERR
+	trap '[ "$BASH_SUBSHELL" != 0 ] || { trap - ERR; set_up_failed cluster_make; }' ERR
 	cluster_make "$@"
 	[[ $1:$2 != add:2 || -z ${SHORT_RACES:-} ]] || fence_delay_set 5s
 	trap - ERR
 	set +E
+	lateness_end
 }
 
 # power_requests: print the target of each command to cut the power that a BMC has accepted in this

@@ -61,7 +61,7 @@ cluster_prepare() {
 	cluster_replace "$kind" "$1" 2
 	starts_record
 	pacemaker_is_idle
-	await 90 proves_off 1 2 || { echo "Bail out! the devices give no proof"; exit 99; }
+	set_up await 90 proves_off 1 2
 }
 
 for kind in $KINDS; do
