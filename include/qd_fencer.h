@@ -46,7 +46,7 @@ struct qd_fencer_event {
 struct qd_fencer_view {
 	uint64_t listening_ms; /* since when the listener is connected */
 	/* The nodes that have a pending operation with any action, even one from before that time. A
-	 * node leaves this mask only after the event with the result, if there is one. */
+	 * node leaves this mask only after the event with the result, or if none follows within seconds. */
 	qd_mask pending;
 	uint64_t read_ms; /* the fencer has last stated `pending` after this time */
 };

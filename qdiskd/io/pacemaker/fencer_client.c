@@ -49,14 +49,21 @@ enum { USAGE = 2, NO_ANSWER_YET = -1 };
 
 #define HISTORY_TIMEOUT_S 60
 
+/* The fencer ends an operation in its history, but notifies its clients only when its own broadcast has
+ * come back through corosync. A node stays pending in between, or the operation would seem to have begun
+ * then. The wait is limited, because a result that comes with a peer's history is never notified. */
+#define RESULT_WAIT_MS 10000u
+
 struct listener {
 	stonith_t *fencer;
 	int signal_fd;	      /* receives LISTENER_ASK_SIGNAL */
-	bool history_changed; /* since `pending` was read */
-	qd_mask pending;
-	uint64_t drained_ms; /* every notification from before this time has been handled */
+	bool history_changed; /* since `listed` was read */
+	qd_mask listed;	      /* the nodes for which the history has a pending operation */
+	qd_mask pending;      /* these, and the nodes whose result is still awaited */
+	uint64_t drained_ms;  /* every notification from before this time has been handled */
 	uint64_t idle_ms[QD_NODE_MAX]; /* the last such time at which the node had no operation */
-	struct cib cib;		       /* has the nodes' names; all zero between two uses */
+	uint64_t awaited_until_ms[QD_NODE_MAX]; /* 0 once the result has arrived */
+	struct cib cib; /* has the nodes' names; all zero between two uses */
 };
 
 /* The library passes no argument of its caller to a callback. */
@@ -115,7 +122,12 @@ static void event_report(struct listener *l, enum qd_fencer_result result, const
 
 static void on_result(stonith_t *fencer, stonith_event_t *event)
 {
+	const uint32_t id = node_named(&listener, event->target);
+
 	(void)fencer;
+	if (id)
+		listener.awaited_until_ms[id - 1] = 0;
+	listener.history_changed = true;
 	if (event->result != 0)
 		event_report(&listener, QD_OP_FAILED, event);
 	else if (event->executioner && strcmp(event->executioner, "a human") == 0)
@@ -142,9 +154,9 @@ static void pending_add(struct listener *l, const stonith_history_t *entry)
 					.executioner = entry->delegate };
 
 	if (id)
-		l->pending |= qd_bit(id);
+		l->listed |= qd_bit(id);
 	else if (!entry->target || !names_read(l))
-		l->pending = ~(qd_mask)0;
+		l->listed = ~(qd_mask)0;
 	if (l->history_changed)
 		event_report(l, QD_OP_PENDING, &event);
 }
@@ -157,7 +169,7 @@ static bool pending_read(struct listener *l)
 	if (l->fencer->cmds->history(l->fencer, st_opt_sync_call, NULL, &history,
 				     HISTORY_TIMEOUT_S) != 0)
 		return false;
-	l->pending = 0;
+	l->listed = 0;
 	for (const stonith_history_t *entry = history; entry; entry = entry->next) {
 		if (entry->state != st_done && entry->state != st_failed)
 			pending_add(l, entry);
@@ -166,6 +178,21 @@ static bool pending_read(struct listener *l)
 	stonith_history_free(history);
 	cib_done(&l->cib);
 	return true;
+}
+
+/* Return true if `pending` has changed. */
+static bool pending_update(struct listener *l, uint64_t now_ms)
+{
+	const qd_mask before = l->pending;
+
+	l->pending = 0;
+	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
+		if (qd_has(l->listed, id))
+			l->awaited_until_ms[id - 1] = now_ms + RESULT_WAIT_MS;
+		if (now_ms < l->awaited_until_ms[id - 1])
+			l->pending |= qd_bit(id);
+	}
+	return l->pending != before;
 }
 
 /* Handle all notifications that have arrived. An operation's result is reported before the report that
@@ -178,11 +205,12 @@ static bool notifications_drain(struct listener *l)
 
 	if (!stonith_dispatch(l->fencer))
 		return false;
-	if (asked || l->history_changed) {
+	if (asked || l->history_changed || pending_update(l, now_ms)) {
 		do {
 			if (!pending_read(l) || !stonith_dispatch(l->fencer))
 				return false;
 		} while (l->history_changed);
+		(void)pending_update(l, now_ms);
 		(void)printf("%c %" PRIu64 " %" PRIu64 "\n", LISTENER_VIEW, (uint64_t)l->pending,
 			     now_ms);
 	}
