@@ -55,5 +55,5 @@ answers_read() {
 
 logs_print() {
 	tail -n 25 "$RIG_ST"/{events,fence.log} "$RIG_ST"/n?/{console,{qdiskd,tool,add,request}.out} 2> /dev/null
-	grep -sE ' (notice|warning|error|crit): ' "$RIG_ST"/n?/pacemaker.log | cut -c "$((${#RIG_ST} + 2))-300" | tail -n 80
+	grep -sE '\s(notice|warning|error|crit): ' "$RIG_ST"/n?/pacemaker.log | cut -c "$((${#RIG_ST} + 2))-300" | tail -n 80
 }
