@@ -310,7 +310,7 @@ void pacemaker_watch_listen(struct daemon *d, pacemaker_event_fn on_event)
 	w->listener = (struct fence_helper){ .on_message = on_listener_message,
 					     .done = on_listener_done,
 					     .arg = d };
-	if (fence_listener_start(&w->listener, &d->runner, now_ms) != 0)
+	if (fence_listener_start(&w->listener, &d->runner, d->params.node_id, now_ms) != 0)
 		on_listener_done(d, FENCE_FAILED, now_ms);
 }
 

@@ -229,11 +229,14 @@ static bool lacks_corosync(const char *agent, const char *args, struct runner_jo
 int fence_agent_run(struct fence_session *s, const char *agent, const char *args,
 		    const char *action, struct runner_job *command)
 {
+	const bool turns_on =
+		action ? strcmp(action, "on") == 0 : agent_args_action(args) == AGENT_ACTION_ON;
 	char *input = input_make(s, agent, args, action);
 	const struct cib *cib;
 	uint64_t limit_ms;
 
-	*command = (struct runner_job){ .result = { .end = RUNNER_LOST, .output = "" } };
+	*command = (struct runner_job){ .needs_reader = s->task.ends_with_caller && !turns_on,
+					.result = { .end = RUNNER_LOST, .output = "" } };
 	if (!input || lacks_corosync(agent, args, command)) {
 		free(input);
 		return -1;

@@ -98,6 +98,8 @@ static char *task_describe(const struct fence_task *task)
 		(void)fputs("has-quorum\n", out);
 	if (task->answers_early)
 		(void)fputs("answers-early\n", out);
+	if (task->ends_with_caller)
+		(void)fputs("ends-with-caller\n", out);
 	if (task->proof)
 		(void)fprintf(out, "proof %s\n", task->proof);
 	node_write(out, task->config, task->node_id);
@@ -183,6 +185,8 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->has_quorum = true;
 	else if (strcmp(key, "answers-early") == 0)
 		task->answers_early = true;
+	else if (strcmp(key, "ends-with-caller") == 0)
+		task->ends_with_caller = true;
 	else if (strcmp(key, "timeout") == 0)
 		task->base_timeout_ms = (uint32_t)strtoul(value, NULL, 10);
 	else if (strcmp(key, "cib") == 0)
@@ -302,13 +306,17 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	return rc;
 }
 
-int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint32_t self_id,
+			 uint64_t now_ms)
 {
-	const struct runner_command command = { .args = { "listen" }, .deadline_ms = UINT32_MAX };
+	char id[16];
+	const struct runner_command command = { .args = { "listen", id },
+						.deadline_ms = UINT32_MAX };
 
 	_Static_assert((char)LISTENER_EVENT == (char)FENCE_MSG_RESULT, "an event is a result");
 	_Static_assert((char)LISTENER_VIEW == (char)FENCE_MSG_SURVEY, "a view is a survey");
 	_Static_assert((char)LISTENER_WARNING == (char)FENCE_MSG_OUTPUT, "a warning is output");
+	(void)snprintf(id, sizeof(id), "%u", self_id);
 	return program_start(helper, runner, FENCER_CLIENT, command, now_ms);
 }
 

@@ -135,12 +135,13 @@ typedef void (*fence_msg_fn)(void *arg, enum fence_msg kind, const char *text);
 /** What a task works on. It owns none of the memory that it points to. */
 struct fence_task {
 	const struct qd_config *config;
-	uint32_t node_id;	   /* the node to fence or test; it need not be in `config` */
-	uint32_t self_id;	   /* this node; 0 if unknown */
-	const char *name;	   /* of node_id, as corosync knows it */
-	bool leave_off;		   /* turn the node off instead of rebooting it */
-	bool has_quorum;	   /* see qd_fences_with_quorum() */
-	bool answers_early;	   /* see struct qd_fence_order */
+	uint32_t node_id;      /* the node to fence or test; it need not be in `config` */
+	uint32_t self_id;      /* this node; 0 if unknown */
+	const char *name;      /* of node_id, as corosync knows it */
+	bool leave_off;	       /* turn the node off instead of rebooting it */
+	bool has_quorum;       /* see qd_fences_with_quorum() */
+	bool answers_early;    /* see struct qd_fence_order */
+	bool ends_with_caller; /* the caller's end kills an agent, unless that turns a device on */
 	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
 	const char *cib_path;	   /* CIB_FILE; another file in tests */
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */
@@ -188,9 +189,10 @@ struct fence_helper {
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms);
 
-/** Start the listener in the same way. Its reports arrive as messages; see
+/** Start the listener of the local node in the same way. Its reports arrive as messages; see
  * io/pacemaker/fencer_client.h. It has no outcome, so its end is always reported as a failure. */
-int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms);
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint32_t self_id,
+			 uint64_t now_ms);
 
 /** Start the CIB watcher likewise. Its reports arrive as messages of the kind FENCE_MSG_SURVEY; see
  * io/pacemaker/cib_watcher.h. */

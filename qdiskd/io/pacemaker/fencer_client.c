@@ -3,7 +3,7 @@
  * qdisk-fencer-client: the only code that uses the client library of Pacemaker's fencer. It is a program
  * of its own, so that qdiskd and its tools run without Pacemaker's libraries.
  *
- *	qdisk-fencer-client listen
+ *	qdisk-fencer-client listen LOCAL_NODE_ID
  *
  * Report each operation of the local fencer as it occurs; see fencer_client.h. The program waits for the
  * fencer to start, and exits when the fencer or the reader of its output does.
@@ -49,17 +49,20 @@ enum { USAGE = 2, NO_ANSWER_YET = -1 };
 
 #define HISTORY_TIMEOUT_S 60
 
-/* The fencer ends an operation in its history, but notifies its clients only when its own broadcast has
- * come back through corosync. A node stays pending in between, or the operation would seem to have begun
- * then. The wait is limited, because a result that comes with a peer's history is never notified. */
+/* The fencer that has begun an operation ends it in its history, but notifies its clients only when its
+ * own broadcast has come back through corosync. A node stays pending in between, or the operation would
+ * seem to have begun then. The wait is limited, because a result that comes with a peer's history is
+ * never notified. For that reason, there is none for the operations of other fencers. */
 #define RESULT_WAIT_MS 10000u
 
 struct listener {
 	stonith_t *fencer;
+	uint32_t self_id;
 	int signal_fd;	      /* receives LISTENER_ASK_SIGNAL */
 	bool history_changed; /* since `listed` was read */
 	qd_mask listed;	      /* the nodes for which the history has a pending operation */
-	qd_mask pending;      /* these, and the nodes whose result is still awaited */
+	qd_mask listed_own;   /* those of them for which the local fencer has begun one */
+	qd_mask pending;      /* the listed nodes, and the nodes whose result is still awaited */
 	uint64_t drained_ms;  /* every notification from before this time has been handled */
 	uint64_t idle_ms[QD_NODE_MAX]; /* the last such time at which the node had no operation */
 	uint64_t awaited_until_ms[QD_NODE_MAX]; /* 0 once the result has arrived */
@@ -157,6 +160,8 @@ static void pending_add(struct listener *l, const stonith_history_t *entry)
 		l->listed |= qd_bit(id);
 	else if (!entry->target || !names_read(l))
 		l->listed = ~(qd_mask)0;
+	if (node_named(l, entry->origin) == l->self_id)
+		l->listed_own |= qd_bit(id);
 	if (l->history_changed)
 		event_report(l, QD_OP_PENDING, &event);
 }
@@ -169,7 +174,7 @@ static bool pending_read(struct listener *l)
 	if (l->fencer->cmds->history(l->fencer, st_opt_sync_call, NULL, &history,
 				     HISTORY_TIMEOUT_S) != 0)
 		return false;
-	l->listed = 0;
+	l->listed = l->listed_own = 0;
 	for (const stonith_history_t *entry = history; entry; entry = entry->next) {
 		if (entry->state != st_done && entry->state != st_failed)
 			pending_add(l, entry);
@@ -185,9 +190,9 @@ static bool pending_update(struct listener *l, uint64_t now_ms)
 {
 	const qd_mask before = l->pending;
 
-	l->pending = 0;
+	l->pending = l->listed;
 	for (uint32_t id = 1; id <= QD_NODE_MAX; id++) {
-		if (qd_has(l->listed, id))
+		if (qd_has(l->listed_own, id))
 			l->awaited_until_ms[id - 1] = now_ms + RESULT_WAIT_MS;
 		if (now_ms < l->awaited_until_ms[id - 1])
 			l->pending |= qd_bit(id);
@@ -326,18 +331,21 @@ static int query(stonith_t *fencer, const char *device, const char *node, int ti
 
 int main(int argc, char **argv)
 {
-	const bool listens = argc == 2 && strcmp(argv[1], "listen") == 0;
+	const long self_id =
+		argc == 3 && strcmp(argv[1], "listen") == 0 ? strtol(argv[2], NULL, 10) : 0;
+	const bool listens = self_id >= 1 && self_id <= (long)QD_NODE_MAX;
 	const long timeout_s =
 		argc == 5 && strcmp(argv[1], "query") == 0 ? strtol(argv[4], NULL, 10) : 0;
 	stonith_t *fencer;
 	int status;
 
 	if (!listens && (timeout_s < 1 || timeout_s > (long)(QD_MS_MAX / 1000))) {
-		(void)fputs("usage: " FENCER_CLIENT " listen | query DEVICE NODE SECONDS\n"
+		(void)fputs("usage: " FENCER_CLIENT " listen ID | query DEVICE NODE SECONDS\n"
 			    "This program is run by qdiskd and qdisk-tool.\n",
 			    stderr);
 		return USAGE;
 	}
+	listener.self_id = (uint32_t)self_id;
 	fencer = stonith_api_new();
 	if (!fencer)
 		return PACEMAKER_NOT_RUNNING;

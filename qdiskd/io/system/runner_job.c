@@ -6,6 +6,7 @@
 #include <poll.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "clock.h"
 
@@ -49,11 +50,12 @@ void runner_job_start(struct runner *r, struct runner_job *job, struct runner_co
 
 bool runner_job_wait(struct runner *r, struct runner_job *job, uint64_t limit_ms)
 {
-	struct pollfd p = { .fd = runner_fd(r), .events = POLLIN };
+	struct pollfd p[] = { { .fd = runner_fd(r), .events = POLLIN },
+			      { .fd = job->needs_reader ? STDOUT_FILENO : -1 } };
 	const uint64_t end_ms = job->start_ms + limit_ms;
 
-	for (uint64_t now_ms = clock_now_ms(); !job->ended && now_ms < end_ms;) {
-		(void)poll(&p, 1, (int)MIN(end_ms - now_ms, INT_MAX));
+	for (uint64_t now_ms = clock_now_ms(); !job->ended && now_ms < end_ms && !p[1].revents;) {
+		(void)poll(p, 2, (int)MIN(end_ms - now_ms, INT_MAX));
 		now_ms = clock_now_ms();
 		runner_dispatch(r, now_ms);
 	}

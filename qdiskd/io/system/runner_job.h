@@ -5,10 +5,11 @@
 
 #include "runner.h"
 
-/** A command and its result. Initialize it to zero, apart from `output` and `output_max`. */
+/** A command and its result. Initialize it to zero, apart from its first three members. */
 struct runner_job {
 	char *output;	    /* the caller's buffer for stdout alone; NULL keeps only the tail */
 	size_t output_max;  /* its size in bytes; further output is dropped */
+	bool needs_reader;  /* the time limit also ends when nobody reads this process's stdout */
 	size_t output_size; /* bytes received; the output is not NUL-terminated */
 	bool ended;
 	uint32_t slot;

@@ -132,6 +132,9 @@ enum fence_outcome fence_local(const char *node, bool leave_off, fence_msg_fn on
 			fence_task_of(&c->config, victim->node_id, c->corosync.node_id, node);
 
 		task.leave_off = leave_off;
+
+		/* Pacemaker retries after its timeout, so a late agent would reset a node that has rejoined. */
+		task.ends_with_caller = true;
 		outcome = methods_run(&task, on_message, is_needless, arg);
 	}
 	free(c);

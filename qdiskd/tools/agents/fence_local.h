@@ -10,9 +10,10 @@
 typedef bool (*fence_needless_fn)(void *arg);
 
 /**
- * Run a node's fence methods and wait for them. They run in a helper process, which turns the node
- * on again even if Pacemaker kills the caller at its timeout. After fence_signals_defer(), one of
- * those signals ends the wait with FENCE_FAILED.
+ * Run a node's fence methods and wait for them. They run in a helper process. If Pacemaker kills the
+ * caller at its timeout, the helper kills the running agent, and turns on the devices that it has
+ * turned off. After fence_signals_defer(), one of those signals does the same, and ends the wait with
+ * FENCE_FAILED.
  *
  * @param node        the node's name in corosync.conf or cluster.conf, or its node ID
  * @param leave_off   devices without a configured action turn the node off instead of rebooting it

@@ -26,16 +26,18 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 	return 0;
 }
 
-int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+int cib_watcher_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
 {
 	(void)runner, (void)now_ms;
 	helper->running = true;
 	return 0;
 }
 
-int cib_watcher_start(struct fence_helper *helper, struct runner *runner, uint64_t now_ms)
+int fence_listener_start(struct fence_helper *helper, struct runner *runner, uint32_t self_id,
+			 uint64_t now_ms)
 {
-	return fence_listener_start(helper, runner, now_ms);
+	is(self_id, 1);
+	return cib_watcher_start(helper, runner, now_ms);
 }
 
 static void watcher_says(const char *word)

@@ -12,6 +12,7 @@
 #include "tools/agents/fence_client.h"
 #include "tools/agents/fence_local.h"
 #include "io/corosync/cs.h"
+#include "io/system/file.h"
 
 /* ---- Fencing without qdiskd ---- */
 
@@ -36,18 +37,22 @@ int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret, char *ret_err
 	NODE("2", "port='2'") \
 	NODE("3", "port='3' do='deny'") "<clusternode name='n4' nodeid='4'/>"
 
-static void cluster(void)
+static void cluster_write(const char *nodes)
 {
 	char text[2048];
 
-	agents_setup();
-	(void)snprintf(
-		text, sizeof(text),
-		"<cluster name='c' config_version='1'><quorumd label='q'/><clusternodes>" NODES
-		"</clusternodes><fencedevices><fencedevice name='d' agent='%s'/>"
-		"</fencedevices></cluster>",
-		in_dir("fence_test"));
+	(void)snprintf(text, sizeof(text),
+		       "<cluster name='c' config_version='1'><quorumd label='q'/><clusternodes>%s"
+		       "</clusternodes><fencedevices><fencedevice name='d' agent='%s'/>"
+		       "</fencedevices></cluster>",
+		       nodes, in_dir("fence_test"));
 	file("cluster.conf", 0600, text);
+}
+
+static void cluster(void)
+{
+	agents_setup();
+	cluster_write(NODES);
 	is(setenv("COROSYNC_CLUSTER_CONFIG_FILE", in_dir("cluster.conf"), 1), 0);
 	corosync_runs = true;
 }
@@ -69,6 +74,31 @@ CASE(only_another_node_with_methods_is_fenced, cluster, is(fenced("a"), FENCE_UN
      assert_string_equal(calls(), ""), assert_string_equal(notes, ""))
 CASE(no_node_is_fenced_without_corosync, cluster, corosync_runs = false,
      is(fenced("n2"), FENCE_UNDEFINED), assert_string_equal(notes, "corosync is not running\n"))
+
+/* Kill the caller, as Pacemaker does at its timeout, while the second power supply is being turned off. */
+TEST(agent_ends_with_its_caller_and_the_first_supply_is_turned_on_again, cluster)
+{
+	const uint64_t end_ms = now_ms() + WAIT_LIMIT_MS;
+	char agent[32] = "";
+	pid_t caller;
+
+	cluster_write(NODE("2", "psu='1'/><device name='d' do='hang'"));
+	caller = fork();
+	assert_true(caller >= 0);
+	if (caller == 0)
+		_exit((int)fenced("2"));
+	while (!file_read(agent, sizeof(agent), "%s", in_dir("hanging")) || !agent[0]) {
+		assert_true(now_ms() < end_ms);
+		turn_once(20);
+	}
+	is(kill(caller, SIGKILL), 0);
+	is(waitpid(caller, NULL, 0), caller);
+	while (!strstr(calls(), "action=on") || kill((pid_t)strtol(agent, NULL, 10), 0) == 0) {
+		assert_true(now_ms() < end_ms);
+		turn_once(20);
+	}
+	has(strstr(calls(), "do=hang"), "\npsu=1 ");
+}
 
 static bool evict_with(const char *attribute)
 {
