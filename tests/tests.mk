@@ -157,10 +157,11 @@ suite_cluster = -j 1 $(check_alone) $(lanes) $(check_cman) $(filter-out $(check_
 needs_cluster = all $(helpers)
 suites_without_root := unit sim model mutants fuzz
 
-# The tests of `make check`, and their environment. The longest test comes first. Tests that load all
+# The tests of `make check`, and their environment. The longest tests come first. Tests that load all
 # CPUs are left to check-all.
-short_tests := tests/integration/service/cable.sh $(short_sim) $(check_promises) \
-	$(filter-out $(check_large),$(check_device)) $(check_heuristics) $(check_unit)
+slow_device := $(patsubst %,tests/integration/device/%.sh,qdisk_test qdisk_check)
+short_tests := tests/integration/service/cable.sh $(short_sim) $(slow_device) $(check_promises) \
+	$(filter-out $(check_large) $(slow_device),$(check_device)) $(check_heuristics) $(check_unit)
 short_env := ROUNDS=3
 
 ifeq ($(TESTS),)
