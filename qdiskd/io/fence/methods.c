@@ -4,7 +4,7 @@
  * A method with one device runs that device as configured. A method with several devices runs in
  * two passes, because a machine with two power supplies loses power only while both are off. The
  * first pass turns all devices off, which is the fencing. The second pass turns them on again. It
- * also runs after a failure and after a request to stop, so that no outlet is left off. A
+ * also runs after a failure and after a request to stop, for each device that has reported "off". A
  * single device gets both passes too if a vote waits for the first; see halves.c. */
 #include "session.h"
 
