@@ -11,11 +11,12 @@ ARBITER=$RIG_NET.254
 # This one protects the node with the service. Pacemaker does not apply it in a majority.
 RACE_DELAY=priority-fencing-delay=5s
 
-# without_disk [key=value...]: start a rig whose corosync has no quorum device. A BMC cuts the power two
-# seconds after the command.
+# without_disk [key=value...]: start a rig whose corosync has no quorum device. A BMC cuts the power 1.5
+# seconds after the command. The agent first looks after two seconds, so a lag of that length would make
+# each fencing a second longer or shorter by chance.
 without_disk() {
 	local n
-	rig_start "${NODES:-2}" token="${TOKEN:-3000}" model=none expected="${NODES:-2}" fence=none lag=2 "$@"
+	rig_start "${NODES:-2}" token="${TOKEN:-3000}" model=none expected="${NODES:-2}" fence=none lag=1.5 "$@"
 	in_switch ip link set br0 address 02:51:44:00:02:00 # otherwise it changes when a node dies
 	for n in $(all_nodes); do
 		[ "${AGENT:-}" != ipmi ] || bmc_start "$n"

@@ -182,7 +182,7 @@ Rounds of each measurement: $(rounds). Measurements that did not complete: ${fai
 tests/bench/bench.sh and peers.inc define each one, and \`make bench\` repeats them.
 
 Every fault hits the node that runs the service, and is Pacemaker's DC and the quorum disk's master. The fence
-agent is Debian's fence_ipmilan, with simulated BMCs that cut the power two seconds after the command. sbd uses
+agent is Debian's fence_ipmilan, with simulated BMCs that cut the power 1.5 seconds after the command. sbd uses
 its disk instead, and has no watchdog. A node whose cable is pulled loses its carrier and the BMCs, but not the disks.
 
 qdisk is the cluster after \`qdisk-tool add-disk\`. In a pair, two_node and sbd are safe only with a fence delay,
