@@ -290,7 +290,7 @@ int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *
 
 /**
  * Ask corosync for a node's address on each link. This call blocks while corosync is stopped, so
- * only helper programs may use it.
+ * only helper programs and the side thread may use it.
  *
  * @return the number of addresses, or -ENOTCONN if corosync does not provide them
  */

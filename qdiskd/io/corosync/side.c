@@ -17,9 +17,11 @@
 
 #include "internal.h"
 #include "io/system/clock.h"
+#include "io/system/ping.h"
 
 #define WATCHES_MAX  16u /* calls of cs_gather_watch() for one request */
 #define LINK_LOOK_MS 25	 /* the pause between two calls of cs_gather_packets() */
+#define PING_MS	     25	 /* the wait for the answer to a ping */
 
 /* What only this thread uses. */
 struct side {
@@ -179,8 +181,21 @@ static void wait_end_alone(struct side *s, struct qd_ring_id ring)
 		(void)timeout_expire(s);
 }
 
+static bool member_answers_ping(uint32_t id)
+{
+	struct sockaddr_storage address[CS_LINKS_MAX];
+	const int count = cs_link_addresses(id, address);
+
+	for (int link = 0; link < count; link++) {
+		if (ping_is_answered(&address[link], PING_MS))
+			return true;
+	}
+	return false;
+}
+
 /* Wait for a new packet from each live member, and return false if one is missing after a token timeout.
- * The first write shortens the wait for all members, and a switch may have failed with the dead node. */
+ * The first write shortens the wait for all members, and a switch may have failed with the dead node.
+ * Knet's next packet can be a quarter of that timeout away, so a ping asks for one. */
 static bool links_await(struct side *s, struct qd_ring_id ring, qd_mask live)
 {
 	const uint64_t end_ms = clock_now_ms() + s->config.token_ms;
@@ -189,6 +204,10 @@ static bool links_await(struct side *s, struct qd_ring_id ring, qd_mask live)
 
 	if (!cs_gather_packets(&s->stats, live, before))
 		return false;
+	for_each_node (id, live) {
+		if (member_answers_ping(id))
+			silent &= ~qd_bit(id);
+	}
 	while (silent && clock_now_ms() < end_ms && end_is_wanted(s->cs, ring)) {
 		clock_pause(LINK_LOOK_MS);
 		if (!cs_gather_packets(&s->stats, live, after))

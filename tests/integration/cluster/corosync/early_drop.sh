@@ -40,6 +40,19 @@ one_node_ends_the_wait_and_no_live_node_is_dropped() {
 	no_node_fenced "$since"
 }
 
+pings_received() { node_exec "$1" nstat -asz IcmpInEchos | awk '/^Icmp/ { print $2 }'; }
+
+members_that_ignore_the_ping_are_heard_through_knet() {
+	local n master victim live before
+	master=$(a_master)
+	read -r victim live _ <<< "$(others "$master")"
+	for n in $(all_nodes); do node_exec "$n" sysctl -qw net.ipv4.icmp_echo_ignore_all=1; done
+	before=$(pings_received "$live")
+	only_the_victim_is_dropped "$victim"
+	[ "$(pings_received "$live")" = $((before + 1)) ]
+	for n in $(all_nodes); do node_exec "$n" sysctl -qw net.ipv4.icmp_echo_ignore_all=0; done
+}
+
 # An early end would drop the unplugged node little more than the consensus timeout after the fault. The
 # token may have last arrived shortly before the fault, so a part of its timeout is not counted.
 member_whose_cable_is_out_meanwhile_keeps_the_whole_wait() {
@@ -60,5 +73,6 @@ member_whose_cable_is_out_meanwhile_keeps_the_whole_wait() {
 cluster_start 4 token=3000
 scenario cluster_starts
 scenario one_node_ends_the_wait_and_no_live_node_is_dropped
+scenario members_that_ignore_the_ping_are_heard_through_knet
 scenario member_whose_cable_is_out_meanwhile_keeps_the_whole_wait
 tap_done
