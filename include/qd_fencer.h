@@ -48,6 +48,7 @@ struct qd_fencer_view {
 	/* The nodes that have a pending operation with any action, even one from before that time. A
 	 * node leaves this mask only after the event with the result, or if none follows within seconds. */
 	qd_mask pending;
+	qd_mask origins;  /* the nodes on which those were requested; all if one is unknown */
 	uint64_t read_ms; /* the fencer has last stated `pending` after this time */
 };
 

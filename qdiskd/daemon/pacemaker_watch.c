@@ -266,11 +266,12 @@ static void on_listener_message(void *arg, enum fence_msg kind, const char *text
 {
 	struct daemon *d = arg;
 	struct qd_fencer_view *fencer = &d->pacemaker.fencer;
-	uint64_t pending, read_ms;
+	uint64_t pending, read_ms, origins;
 
 	if (kind == FENCE_MSG_SURVEY &&
-	    sscanf(text, "%" SCNu64 " %" SCNu64, &pending, &read_ms) == 2) {
+	    sscanf(text, "%" SCNu64 " %" SCNu64 " %" SCNu64, &pending, &read_ms, &origins) == 3) {
 		fencer->pending = (qd_mask)pending;
+		fencer->origins = (qd_mask)origins;
 		fencer->read_ms = read_ms;
 	} else if (kind != FENCE_MSG_RESULT || !event_pass_on(d, text)) {
 		log_line(kind == FENCE_MSG_OUTPUT ? LOG_WARNING : LOG_DEBUG, FENCER_CLIENT ": %s",

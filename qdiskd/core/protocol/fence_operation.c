@@ -247,11 +247,11 @@ static bool another_is_at_work(const struct qd_state *s, uint32_t id, const stru
 		return true;
 	if (in->now_ms >= stated_ms + FENCER_ANSWER_MS && !qd_has(s->means.no_methods, id))
 		return false;
-	return s->means.asks_pacemaker && qd_has(progress->pending, id);
+	return s->means.asks_pacemaker && qd_has(progress->pending, id) && !progress->orphaned;
 }
 
-/* Return true while the operation waits for another one. The wait is limited, because an operation whose
- * originator has died can stay pending for good. */
+/* Return true while the operation waits for another one. The wait is limited, because an operation can
+ * stay pending for good if the fencer that has begun it dies, even if its node remains a member. */
 static bool waits_for_another(struct qd_state *s, uint32_t id, const struct qd_input *in,
 			      struct qd_actions *out)
 {

@@ -62,6 +62,7 @@ struct listener {
 	bool history_changed; /* since `listed` was read */
 	qd_mask listed;	      /* the nodes for which the history has a pending operation */
 	qd_mask listed_own;   /* those of them for which the local fencer has begun one */
+	qd_mask origins;      /* the nodes that have begun the listed operations */
 	qd_mask pending;      /* the listed nodes, and the nodes whose result is still awaited */
 	uint64_t drained_ms;  /* every notification from before this time has been handled */
 	uint64_t idle_ms[QD_NODE_MAX]; /* the last such time at which the node had no operation */
@@ -149,7 +150,7 @@ static void on_history(stonith_t *fencer, stonith_event_t *event)
 /* If the CIB cannot be read, the target may be any node. */
 static void pending_add(struct listener *l, const stonith_history_t *entry)
 {
-	const uint32_t id = node_named(l, entry->target);
+	const uint32_t id = node_named(l, entry->target), origin = node_named(l, entry->origin);
 	const stonith_event_t event = { .target = entry->target,
 					.action = entry->action,
 					.origin = entry->origin,
@@ -160,7 +161,8 @@ static void pending_add(struct listener *l, const stonith_history_t *entry)
 		l->listed |= qd_bit(id);
 	else if (!entry->target || !names_read(l))
 		l->listed = ~(qd_mask)0;
-	if (node_named(l, entry->origin) == l->self_id)
+	l->origins |= origin ? qd_bit(origin) : ~(qd_mask)0;
+	if (origin == l->self_id)
 		l->listed_own |= qd_bit(id);
 	if (l->history_changed)
 		event_report(l, QD_OP_PENDING, &event);
@@ -174,7 +176,7 @@ static bool pending_read(struct listener *l)
 	if (l->fencer->cmds->history(l->fencer, st_opt_sync_call, NULL, &history,
 				     HISTORY_TIMEOUT_S) != 0)
 		return false;
-	l->listed = l->listed_own = 0;
+	l->listed = l->listed_own = l->origins = 0;
 	for (const stonith_history_t *entry = history; entry; entry = entry->next) {
 		if (entry->state != st_done && entry->state != st_failed)
 			pending_add(l, entry);
@@ -200,6 +202,15 @@ static bool pending_update(struct listener *l, uint64_t now_ms)
 	return l->pending != before;
 }
 
+/* A node that is pending but not listed awaits the result of an operation that began here. */
+static void view_report(const struct listener *l, uint64_t now_ms)
+{
+	const qd_mask origins = l->origins | (l->pending != l->listed ? qd_bit(l->self_id) : 0);
+
+	(void)printf("%c %" PRIu64 " %" PRIu64 " %" PRIu64 "\n", LISTENER_VIEW,
+		     (uint64_t)l->pending, now_ms, (uint64_t)origins);
+}
+
 /* Handle all notifications that have arrived. An operation's result is reported before the report that
  * it is no longer pending. Return false if the connection is lost. */
 static bool notifications_drain(struct listener *l)
@@ -216,8 +227,7 @@ static bool notifications_drain(struct listener *l)
 				return false;
 		} while (l->history_changed);
 		(void)pending_update(l, now_ms);
-		(void)printf("%c %" PRIu64 " %" PRIu64 "\n", LISTENER_VIEW, (uint64_t)l->pending,
-			     now_ms);
+		view_report(l, now_ms);
 	}
 	l->drained_ms = now_ms;
 	for_each_node (id, ~l->pending)

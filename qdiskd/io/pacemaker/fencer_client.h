@@ -14,7 +14,7 @@
 enum listener_report {
 	/* "R RESULT TARGET ACTION BEGAN ENDED ORIGIN EXECUTOR CLIENT DEVICE" */
 	LISTENER_EVENT = 'R',
-	/* "V PENDING READ", after the listener has connected, and whenever the history has changed */
+	/* "V PENDING READ ORIGINS", after the listener has connected, and when the history has changed */
 	LISTENER_VIEW = 'V',
 	/* "O TEXT", which warns of an untrusted owner of the fencer's socket */
 	LISTENER_WARNING = 'O',

@@ -517,7 +517,8 @@ TEST(events_about_peers_are_passed_on_whole, setup)
 
 TEST(nothing_is_known_of_a_fencer_that_has_gone, setup)
 {
-	listener_says(FENCE_MSG_SURVEY, "2 900");
+	listener_says(FENCE_MSG_SURVEY, "2 900 4");
+	is(d.pacemaker.fencer.origins, 4);
 	is(d.pacemaker.fencer.pending, 2), is(d.pacemaker.fencer.read_ms, 900);
 	listener_ends();
 	is(d.pacemaker.fencer.listening_ms | d.pacemaker.fencer.read_ms, 0);
@@ -525,7 +526,7 @@ TEST(nothing_is_known_of_a_fencer_that_has_gone, setup)
 }
 
 CASE(listener_is_replaced_at_once_only_if_it_has_worked, setup,
-     listener_says(FENCE_MSG_SURVEY, "0 900"), listener_ends(), assert_true(listener_runs()),
+     listener_says(FENCE_MSG_SURVEY, "0 900 0"), listener_ends(), assert_true(listener_runs()),
      listener_ends(), assert_false(listener_runs()), clock_ms += 10000,
      assert_true(listener_runs()))
 CASE(no_listener_runs_without_pacemaker, setup, d.pacemaker.survey.state = SURVEY_ABSENT,

@@ -235,6 +235,16 @@ TEST(agent_may_outlast_an_operation_that_has_timed_out, pacemaker_must_fence)
 CASE(operation_against_a_node_that_has_fallen_silent_is_awaited_too, pacemaker_must_fence,
      d.pacemaker.survey.cluster.nodes.unclean |= qd_bit(3), assert_false(is_idle_with(qd_bit(3))))
 
+static bool is_orphaned_with(qd_mask origins)
+{
+	d.pacemaker.fencer = (struct qd_fencer_view){ .pending = qd_bit(2), .origins = origins };
+	probes_tick(&d);
+	return d.engine.probe.progress.orphaned;
+}
+
+CASE(operations_are_orphaned_only_if_no_member_has_requested_one, pacemaker_must_fence,
+     assert_true(is_orphaned_with(qd_bit(3))), assert_false(is_orphaned_with(qd_bit(1) | qd_bit(3))))
+
 CASE(only_a_success_since_the_network_failure_shows_that_fencing_works, pacemaker_must_fence,
      heard(QD_NEWS_FENCED, 3, 1), assert_true(d.engine.probe.progress.has_fenced), traffic_stalls(),
      heard(QD_NEWS_CONFIRMED, 3, 1), assert_false(d.engine.probe.progress.has_fenced))

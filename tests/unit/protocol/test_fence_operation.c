@@ -79,6 +79,8 @@ CASE(no_request_follows_a_pending_operation_that_fails, with_devices, pacemaker_
      hears(FAILED), is(m.logged[QD_LOGMSG_FENCE_FAILED], 1), is(m.fences, 0))
 CASE(operation_that_stays_pending_for_good_does_not_prevent_fencing, with_devices,
      pacemaker_is_fencing(), cycles(10 * SECOND + 1), stage_is(REQUEST))
+CASE(request_of_a_node_that_has_left_is_not_waited_for, with_devices, pacemaker_is_fencing(),
+     m.in.probe.progress.orphaned = true, cycles(2 * SECOND), stage_is(REQUEST))
 CASE(fence_qdisk_is_never_kept_waiting_by_an_operation_that_waits_for_it, with_methods,
      pacemaker_is_fencing(), is(request(3), QD_FENCE_STATUS_ALLOWED), ends(SUCCESS), stage_is(IDLE),
      is(m.fences, 0))

@@ -63,6 +63,20 @@ fenced_node_comes_back_although_qdiskd_dies_during_the_reboot() {
 	service_moves_once
 }
 
+n3_knows_a_pending_fencing() { node_exec 3 timeout 10 stonith_admin --history n2 --verbose --output-as=xml | grep -q 'status="pending"'; }
+
+# The request of n1 stays in the history of n3 as pending, but nobody will report its result.
+last_node_does_not_wait_for_the_request_of_a_dead_one() {
+	echo 600 > "$RIG_ST/power-slow"
+	cable_down 2
+	await 90 grep -q 'n2 off asked' "$RIG_ST/events"
+	await 10 n3_knows_a_pending_fencing
+	node_power_cut 1
+	rm "$RIG_ST/power-slow"
+	await 60 served_by 3
+	start_follows_death 2
+}
+
 clean_stop_of_pacemaker_and_corosync_resets_no_node() {
 	pacemaker_stop 2
 	corosync_stop 2
@@ -118,6 +132,7 @@ for kind in $KINDS; do
 	run_long 2 clean_stop_of_pacemaker_and_corosync_resets_no_node
 	run_long 2 clean_stop_that_includes_qdiskd_resets_no_node
 	run_long 3 wrong_plug_and_pulled_cable_do_not_run_the_service_twice
+	run_long 3 last_node_does_not_wait_for_the_request_of_a_dead_one
 	run_long 4 wrong_plug_and_crashed_corosync_do_not_run_the_service_twice
 done
 tap_done
