@@ -5,7 +5,7 @@
  * its block, and the other running nodes acknowledge the best bidder in theirs. The bidder
  * becomes master when it has the acks, master_wait cycles have passed, and no peer can still be
  * master or quorate in another partition. The master publishes the quorate set, which lists the
- * nodes that may cast the vote. A pair needs no election if the other node cannot bid.
+ * nodes that may cast the vote. There is no election if no other node can bid; see is_unopposed().
  *
  * A bid is "held back" while a peer keeps the bidder from becoming master; see
  * peer_blocks_takeover(). That is unrelated to holding the vote. Waits that are given in cycles,
@@ -299,11 +299,9 @@ static uint32_t first_turn_ticks(const struct qd_state *s)
 	       (s->params.token_ms + s->params.consensus_ms) / s->params.timings.interval_ms;
 }
 
-/* Return true if this node may start a bid. */
-static bool may_bid(const struct qd_state *s)
+/* Return true if this node could be master, leaving aside whose turn it is. */
+static bool is_eligible(const struct qd_state *s)
 {
-	bool ring_up = false;
-
 	/* A node whose heartbeat is overdue may have missed an election or its own eviction. */
 	if (s->self.heartbeat_lapsed)
 		return false;
@@ -318,7 +316,15 @@ static bool may_bid(const struct qd_state *s)
 	 * appear. */
 	if (s->role_ticks < slowest_cycles_to_ticks(s, s->params.timings.upgrade_wait))
 		return false;
-	if (master_role_forbidden(s) || waiting_bidder(s))
+	return !master_role_forbidden(s) && !waiting_bidder(s);
+}
+
+/* Return true if this node may start a bid. */
+static bool may_bid(const struct qd_state *s)
+{
+	bool ring_up = false;
+
+	if (!is_eligible(s))
 		return false;
 	if (partition_bids_early(s))
 		return true;
@@ -604,29 +610,41 @@ static uint32_t handed_over(const struct qd_state *s, const struct qd_input *in)
 	return s->elect.master_at_last_tick;
 }
 
-/* Return true if this node of a pair has just lost its peer, and needs no election because that peer
- * cannot bid: it is dead, has no corosync, or has named this node as its successor. The wait for
- * competing bids would only delay the vote that corosync's sync phase is waiting for. */
-static bool is_unopposed(const struct qd_state *s, uint64_t now_ms)
+/* Return true if the peer will not bid against this node: it is a member with a higher ID, or it is
+ * dead, has no corosync, or has named this node as its successor. */
+static bool will_not_bid(const struct qd_state *s, uint32_t id)
 {
-	const uint32_t id = qd_lowest(peers(s));
-	const struct qd_peer *m;
+	const struct qd_peer *m = peer_of(s, id);
 
-	if (qd_count(s->params.nodes) != 2 || !s->cs.syncing || qd_has(s->cs.members, id))
-		return false;
-	m = peer_of(s, id);
 	if (!m->readable || !m->block.has_ext || peer_is_bidding(m))
 		return false;
-
-	/* The safety rules are those for the winner of an election. */
-	if (!may_bid(s) || bid_held_by(s, now_ms) || race_holds_back(s, now_ms))
-		return false;
+	if (qd_has(s->cs.members, id))
+		return id > s->params.node_id && id != s->elect.last_master;
 	if (peer_is_dead_and_dropped(s, id))
 		return true;
 
 	/* An older block may no longer tell what the peer does. */
 	return m->missed <= 1 &&
 	       (!m->block.ext.members || partition_successor(s) == s->params.node_id);
+}
+
+/* Return true if this node needs no election, because it has just lost the other node of a pair or has
+ * proven that the master is off, and no peer will bid. The wait for competing bids would only delay the
+ * vote that corosync's sync phase is waiting for, or the fencing. */
+static bool is_unopposed(const struct qd_state *s, uint64_t now_ms)
+{
+	const bool left_alone =
+		qd_count(s->params.nodes) == 2 && s->cs.syncing && !(peers(s) & s->cs.members);
+
+	if (!left_alone && !qd_proven_off(s, s->elect.last_master))
+		return false;
+	for_each_node (id, peers(s)) {
+		if (!will_not_bid(s, id))
+			return false;
+	}
+
+	/* The safety rules are those for the winner of an election. */
+	return is_eligible(s) && !bid_held_by(s, now_ms) && !race_holds_back(s, now_ms);
 }
 
 /* Return true if this node is no longer eligible to become master, and so must withdraw its bid. */

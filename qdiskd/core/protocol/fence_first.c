@@ -16,6 +16,10 @@
  * earlier. */
 #define REJOIN_MS 1000u
 
+/* Pacemaker's controller sleeps for a second after a fencing that it has not requested. If quorum arrives
+ * meanwhile, it sleeps for another one before it starts the services. */
+#define CONTROLLER_SLEEP_MS 1080u
+
 /* ---- What the disk shows ---- */
 
 bool block_allows_services(const struct qd_peer *m)
@@ -84,6 +88,14 @@ static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask acc
 	return m->host_incarnation && !has_given_up_services(s, id, accounted);
 }
 
+/* Return when a vote that has waited for the peer's fencing gets the services started soonest, or 0. */
+static uint64_t vote_due_ms(const struct qd_state *s, uint32_t id)
+{
+	const uint64_t heard_ms = peer_of(s, id)->news.fenced.heard_ms;
+
+	return heard_ms && qd_has(s->fence_first.nodes, id) ? heard_ms + CONTROLLER_SLEEP_MS : 0;
+}
+
 /* Update qd_peer.host_incarnation, and return the peers for which it is set. */
 static qd_mask hosts_update(struct qd_state *s, qd_mask accounted)
 {
@@ -92,7 +104,7 @@ static qd_mask hosts_update(struct qd_state *s, qd_mask accounted)
 	for_each_node (id, peers(s)) {
 		struct qd_peer *m = peer_mut(s, id);
 
-		if (!may_host_services(s, id, accounted) && !proof_delays_vote(s, id))
+		if (!may_host_services(s, id, accounted) && s->cycle.start_ms >= vote_due_ms(s, id))
 			m->host_incarnation = 0;
 		else if (block_allows_services(m))
 			m->host_incarnation = m->block.incarnation;
@@ -215,6 +227,12 @@ uint64_t fence_first_due_ms(const struct qd_state *s, uint32_t id)
 	return due_ms + s->params.token_ms + s->params.consensus_ms;
 }
 
+static void read_at(struct qd_state *s, uint64_t due_ms, uint64_t now_ms, struct qd_actions *out)
+{
+	if (check_deadline(s, due_ms, now_ms) && s->cycle.start_ms < due_ms)
+		out->want_immediate_cycle = true;
+}
+
 void fence_first_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	const bool waited = s->fence_first.waits;
@@ -224,10 +242,9 @@ void fence_first_step(struct qd_state *s, const struct qd_input *in, struct qd_a
 	/* Both the fencing and the vote follow a read, and neither should wait for a tick. */
 	if (waited && !s->fence_first.waits)
 		out->want_immediate_cycle = true;
-	for_each_node (id, s->role == QD_STATE_MASTER ? s->fence_first.nodes : 0) {
-		const uint64_t due_ms = fence_first_due_ms(s, id);
-
-		if (check_deadline(s, due_ms, in->now_ms) && s->cycle.start_ms < due_ms)
-			out->want_immediate_cycle = true;
+	for_each_node (id, s->fence_first.nodes) {
+		if (s->role == QD_STATE_MASTER)
+			read_at(s, fence_first_due_ms(s, id), in->now_ms, out);
+		read_at(s, vote_due_ms(s, id), in->now_ms, out);
 	}
 }

@@ -21,10 +21,6 @@
  * not come back for this long. */
 #define ROUND_TRIP_MS 100u
 
-/* Pacemaker's controller sleeps for a second after a fencing that it has not requested. If quorum arrives
- * meanwhile, it sleeps for another one before it starts the services. */
-#define CONTROLLER_SLEEP_MS 1080u
-
 /* Each query puts a peer's devices into debt, which time pays off. An unanswered one costs more, because
  * failed logins can lock an account. These values allow ten answered queries in a row and then one a
  * minute, or two unanswered ones and then one in five minutes. */
@@ -225,24 +221,6 @@ static void answer_check(struct qd_state *s, uint32_t id, struct qd_actions *out
 	logmsg_add(out, QD_LOGMSG_POWER_REFUTED, id, 0, 0);
 }
 
-/* ---- The vote after a proof ---- */
-
-/* Return when the vote is best cast after the fencing of a node whose corosync has died, or 0. */
-static uint64_t vote_due_ms(const struct qd_state *s, uint32_t id)
-{
-	const struct qd_peer *m = peer_of(s, id);
-
-	if (!s->params.death_proofs || !qd_has(s->fence_first.nodes, id) ||
-	    !m->block.ext.corosync_gone_ms || !m->news.fenced.heard_ms)
-		return 0;
-	return m->news.fenced.heard_ms + CONTROLLER_SLEEP_MS;
-}
-
-bool proof_delays_vote(const struct qd_state *s, uint32_t id)
-{
-	return s->cycle.start_ms < vote_due_ms(s, id);
-}
-
 /* ---- Ending the wait ---- */
 
 /* The other members, by what this node knows of them. */
@@ -399,9 +377,5 @@ void proof_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		(void)check_deadline(s, p->calling_ms + ROUND_TRIP_MS, in->now_ms);
 	if (in->event == QD_INPUT_CYCLE)
 		peers_follow(s, out);
-	for_each_node (id, s->fence_first.nodes) {
-		if (proof_delays_vote(s, id) && check_deadline(s, vote_due_ms(s, id), in->now_ms))
-			out->want_immediate_cycle = true;
-	}
 	members_judge(s, in, out);
 }

@@ -86,6 +86,17 @@ SCENARIO(machine_that_is_off_is_dropped_early_by_one_node)
 	}
 }
 
+SCENARIO(node_that_proves_the_master_off_succeeds_it_at_once)
+{
+	for (uint32_t nodes = 2; nodes <= 5; nodes++) {
+		sim_power_off(w, cluster_start(w, nodes, 1), "loses power");
+		for (uint32_t ms = 0; ms < PROOF_MS && !is_dropped(w, qd_bit(1)); ms += 10)
+			sim_stage_wait(w, 10);
+		sim_stage_wait(w, 50);
+		EXPECT(sim_master(w) == &w->node[1], "node 2 has not become master");
+	}
+}
+
 SCENARIO(node_whose_corosync_has_died_is_dropped_early_and_fenced_before_the_vote)
 {
 	for (uint32_t i = 0; i < 12; i++) {
