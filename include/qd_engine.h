@@ -246,8 +246,10 @@ void qd_engine_init(struct qd_engine *engine, const struct qd_engine_ops *ops,
  * State whether this is the first daemon since the node has booted. If so, the status blocks of the
  * first incarnation have the flag QD_EXT_BOOTED. The default is false. Call this before the first
  * tick.
+ *
+ * @param first_start_ms  when that first daemon started, by the engine's clock; 0 if unknown
  */
-void qd_engine_set_booted(struct qd_engine *engine, bool booted);
+void qd_engine_set_booted(struct qd_engine *engine, bool booted, uint64_t first_start_ms);
 
 /** Pass on qd_guard_set_diskless_start(). Call this before the first tick. */
 void qd_engine_set_diskless_start(struct qd_engine *engine);

@@ -17,8 +17,9 @@
  *   UNDEFINED <-------------------------------------+         be asked              |
  *                                                   +-----------------> REQUEST ----+
  *
- * A task that succeeds leads to IDLE, and so does a new incarnation of the peer, from any stage.
- * UNDEFINED also ends when the evicted peer writes a heartbeat.
+ * A task that succeeds leads to IDLE, and so does a new incarnation of the peer, from any stage. If the
+ * peer has not booted, METHODS first awaits its result. UNDEFINED also ends when the evicted peer writes
+ * a heartbeat.
  *
  * Each means is tried once in an operation. WAITING lasts while an earlier task, Pacemaker or
  * fence_qdisk is at work on the peer, so that it is fenced only once. Nothing that the machine waits
@@ -86,6 +87,9 @@ struct qd_fence_op {
 		/* The peer has rejoined without the disk, so no incarnation would show that a success
 		 * concerns an earlier boot. */
 		bool voided;
+		/* Its target has replaced the original one without a boot, while the methods ran. They
+		 * are stopped, and count only if they have cut the power nevertheless. */
+		bool inherited;
 	} attempt;
 
 	/* The task can outlast its operation, because a running agent is never killed. That could leave

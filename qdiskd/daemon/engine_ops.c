@@ -320,7 +320,7 @@ static void corosync_quorum_await(struct daemon *d)
 int engine_ops_open(struct daemon *d)
 {
 	_Atomic uint64_t *guard = NULL, *startup = NULL; /* mapped until the process ends */
-	bool booted;
+	uint64_t first_start_ms;
 	int rc = file_map_word(RUN_DIR "/memory", &guard);
 
 	if (rc == 0)
@@ -359,8 +359,8 @@ int engine_ops_open(struct daemon *d)
 	qd_score_init(&d->score, &d->config, &d->params, d->start_ms);
 	qd_engine_init(&d->engine, &d->engine_ops.table, &d->params, &d->disk.label,
 		       d->disk.device.sector_size, qd_label_capacity(&d->disk.label));
-	booted = instance_first_since_boot(HAS_RUN_FILE);
-	qd_engine_set_booted(&d->engine, booted);
+	first_start_ms = instance_first_start_ms(HAS_RUN_FILE, d->start_ms);
+	qd_engine_set_booted(&d->engine, first_start_ms == d->start_ms, first_start_ms);
 	if (guard && startup)
 		qd_engine_set_memory(&d->engine, guard, startup);
 	if (d->disk.diskless_start)
@@ -371,7 +371,8 @@ int engine_ops_open(struct daemon *d)
 	unfence_begin(d);
 	restart_inherit(d);
 	snapshot_take(d, &d->engine.state, d->start_ms, (uint64_t)time(NULL));
-	events_begin(d, "started", start_reason(booted), "qdiskd " QD_VERSION " has started");
+	events_begin(d, "started", start_reason(first_start_ms == d->start_ms),
+		     "qdiskd " QD_VERSION " has started");
 	return status_threads_start(&d->status_threads, &d->loop, &d->snapshot,
 				    control_handle_request, d);
 }

@@ -100,13 +100,16 @@ static void instance_hand_over(void)
 }
 
 /* This relies on /run being empty after a boot. */
-bool instance_first_since_boot(const char *file)
+uint64_t instance_first_start_ms(const char *file, uint64_t now_ms)
 {
 	int fd = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	char text[24];
 
-	if (fd >= 0)
-		(void)close(fd); /* an error does not matter: nothing was written */
-	return fd >= 0;
+	if (fd < 0)
+		return file_read(text, sizeof(text), "%s", file) ? strtoull(text, NULL, 10) : 0;
+	(void)dprintf(fd, "%llu", (unsigned long long)now_ms); /* an empty file means "unknown" */
+	fd_close(&fd);
+	return now_ms;
 }
 
 int instance_lock(struct instance *instance)

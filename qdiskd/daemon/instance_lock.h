@@ -3,7 +3,7 @@
 #ifndef QD_DAEMON_INSTANCE_LOCK_H
 #define QD_DAEMON_INSTANCE_LOCK_H
 
-#include <stdbool.h>
+#include <stdint.h>
 
 #include "process.h"
 
@@ -25,8 +25,9 @@ int instance_lock(struct instance *instance);
 /** Write the process ID into the lock file. Call this after the daemon has forked. */
 void instance_write_pid(const struct instance *instance);
 
-/** Create `file`, which must be below /run. Return true for the first such call since boot. */
-bool instance_first_since_boot(const char *file);
+/** Return the `now_ms` of the first such call since boot, or 0 if that is unknown. That call creates `file`,
+ * which must be below /run. */
+uint64_t instance_first_start_ms(const char *file, uint64_t now_ms);
 
 /** Release the instance lock, so that a new daemon can start even if this one hangs in exit. */
 void instance_unlock(const struct instance *instance);

@@ -711,6 +711,8 @@ qd_mask sim_unclean_nodes(const struct sim_node *n);
 
 /** Return the setup for this seed. With `nodes` 0, the number of nodes is drawn too. */
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes);
+/** Change such a setup: one node fails again and again, and is back before the agent has returned. */
+void sim_slow_agents_enable(struct sim_setup *s);
 struct qd_score;
 /** Return a scenario's setup with the timings of the README's cluster.conf. */
 struct sim_setup sim_readme_setup(uint32_t nodes);

@@ -33,6 +33,8 @@ void sim_options_put(FILE *to, const struct sim_options *o)
 		fprintf(to, " --timing %d", o->timing);
 	if (o->adversary)
 		fprintf(to, " --adversary");
+	if (o->slow_agents)
+		fprintf(to, " --slow-agents");
 	if (o->refused)
 		fprintf(to, " --refuse %s", o->refused);
 	if (o->no_stall_reset)
@@ -81,6 +83,8 @@ void sim_options_setup(const struct sim_options *o, uint64_t seed, struct sim_se
 	sim_setup_draw(ret, seed, kind, o->nodes, o->timing);
 	if (o->validated && kind != SIM_LEGACY && kind != SIM_REAL && !sim_kind_has_files(kind))
 		sim_valid_timings_draw(ret);
+	if (o->slow_agents)
+		sim_slow_agents_enable(ret);
 	sim_setup_without(ret, o->without);
 	ret->stall_reset = !o->no_stall_reset;
 	ret->adversary = o->adversary;
@@ -263,6 +267,8 @@ static bool flag_parse(const char *name, struct sim_options *o)
 		o->no_stall_reset = true;
 	else if (strcmp(name, "--adversary") == 0)
 		o->adversary = true;
+	else if (strcmp(name, "--slow-agents") == 0)
+		o->slow_agents = true;
 	else if (strcmp(name, "--valid-timings") == 0)
 		o->validated = true;
 	else if (strcmp(name, "--twice") == 0)
@@ -287,6 +293,8 @@ static bool options_fit(const struct sim_options *o)
 {
 	bool endless = o->planned && !o->heal_at && !o->until;
 
+	if (o->slow_agents && o->kind != SIM_REAL)
+		return false;
 	return o->mode != SIM_SEEDS || (o->first <= o->last && !endless);
 }
 
@@ -319,6 +327,7 @@ int sim_options_usage(const char *program)
 		"           [--no-stall-reset] [--twice] [--keep-going] [--jobs N] [--seconds N] [--trace] [--hash] [--no-shrink]\n"
 		"           [--adversary] [--expect INVARIANT,...] [--without WORDS] [--defect WORDS] [--defect-node ID]\n"
 		"           [--plan SECONDS:FAULT#NUMBER,...|none] [--heal SECONDS] [--until SECONDS] [--refuse EXCEPTION]\n"
+		"           [--slow-agents, with --kind real]\n"
 		"       %s --tap [--traces FOLDER]\n"
 		"       %s --write-traces FOLDER\n"
 		"       %s --scenario NAME\nKINDs:",

@@ -155,6 +155,14 @@ static void relapses_enable(struct sim_setup *s)
 	s->boot_max_ms = 15000;
 }
 
+void sim_slow_agents_enable(struct sim_setup *s)
+{
+	relapses_enable(s);
+	s->linger_ms = (uint32_t)(1000 + s->seed * 7919 % 40000);
+	s->wrong_plugs = s->devices_say_off = 0;
+	s->devices_answer_early = false;
+}
+
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
 {
 	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };

@@ -11,6 +11,7 @@ cd "$(dirname "$0")/../.." || exit 99
 
 declare -A options=(
 	[real]='--seeds 1-100000 --kind real'
+	[slow]='--seeds 1-10000 --kind real --slow-agents'
 	[default]='--seeds 1-10000'
 	[adversary]='--seeds 1-10000 --adversary'
 	[tasks]='--seeds 1-10000 --kind tasks'

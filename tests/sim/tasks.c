@@ -74,7 +74,7 @@ static void agent_runs(struct sim_world *w, struct sim_node *n, struct sim_fenci
 	}
 	if (victim)
 		sim_check_fence_command(w, n, victim, f->decided_at, acts_at);
-	task_ends(n, f, result, early ? 0 : takes);
+	task_ends(n, f, result, early ? 0 : takes + (works ? 1000ull * w->setup.linger_ms : 0));
 }
 
 static void methods_start(struct sim_world *w, struct sim_node *n, struct sim_fencing *f)

@@ -12,8 +12,8 @@
 
 #include "internal.h"
 
-/* The comparisons below must name every member except the heartbeat counter, the wall clock and
- * corosync_gone_ms. That time grows in every block, and an older value only delays a proof of death. */
+/* The comparisons below must name every member except the heartbeat counter, the wall clock, the uptime
+ * and corosync_gone_ms. That time grows in every block, and an older value only delays a proof of death. */
 #ifdef __LP64__
 static_assert(sizeof(struct qd_status_ext) == 216, "compare the new member in ext_unchanged()");
 static_assert(offsetof(struct qd_block, ext) == 80, "compare the new member in block_unchanged()");
@@ -65,7 +65,8 @@ static bool ext_unchanged(const struct qd_status_ext *before, const struct qd_st
 static bool block_unchanged(const struct qd_block *before, const struct qd_block *after)
 {
 	return before->node_id == after->node_id && before->writer_id == after->writer_id &&
-	       before->state == after->state && before->flags == after->flags &&
+	       before->state == after->state &&
+	       !((before->flags ^ after->flags) & ~QD_BLOCK_UPTIME) &&
 	       before->score == after->score && before->score_max == after->score_max &&
 	       before->incarnation == after->incarnation && before->message == after->message &&
 	       before->sequence == after->sequence && before->argument == after->argument &&

@@ -508,9 +508,10 @@ void qd_engine_init(struct qd_engine *e, const struct qd_engine_ops *ops,
 	e->next_incarnation = ops->random(ops->ctx);
 }
 
-void qd_engine_set_booted(struct qd_engine *e, bool booted)
+void qd_engine_set_booted(struct qd_engine *e, bool booted, uint64_t first_start_ms)
 {
 	e->state.booted = booted;
+	e->state.first_start_ms = first_start_ms;
 }
 
 void qd_engine_set_memory(struct qd_engine *e, _Atomic uint64_t *guard, _Atomic uint64_t *startup)

@@ -333,7 +333,7 @@ static void operation_advance(struct qd_state *s, uint32_t id, const struct qd_i
 
 	op->attempt.abandoned |= qd_fencing_left_to_master(s);
 	if (op->task) {
-		if (op->attempt.abandoned ||
+		if (op->attempt.abandoned || op->attempt.inherited ||
 		    (op->stage == QD_STAGE_REQUEST && (confirmed || has_unused_news(s, id))))
 			task_stop(s, id, out);
 	} else if (op->attempt.abandoned) {
@@ -364,6 +364,8 @@ static void task_answers(struct qd_state *s, const struct qd_input *in, struct q
 	} else if (!qd_peer_being_fenced(m)) {
 		if (task == QD_TASK_JUDGE)
 			success_judged(s, e->node, e->result, in, out);
+	} else if (m->op.attempt.inherited && e->result != QD_FENCE_SUCCESS) {
+		fence_op_cancel(m);
 	} else if (is_success(e->result)) {
 		operation_end(s, e->node, e->result, in, out);
 	} else {

@@ -138,10 +138,16 @@ uint64_t fence_pause_ms(uint32_t attempts)
 
 /* ---- The peer returns ---- */
 
-void fence_state_restart(struct qd_peer *m, const struct qd_block *b)
+void fence_state_restart(struct qd_peer *m, const struct qd_block *b, bool same_boot)
 {
-	m->op.stage = QD_STAGE_IDLE;
-	m->op.task_counts = false;
+	/* Methods that have not cut the power yet will stop the new incarnation too. */
+	if (same_boot && m->op.stage == QD_STAGE_METHODS) {
+		m->op.attempt.incarnation = b->incarnation;
+		m->op.attempt.inherited = true;
+	} else {
+		m->op.stage = QD_STAGE_IDLE;
+		m->op.task_counts = false;
+	}
 	m->op.attempts = 0;
 	m->op.next_ms = 0;
 	m->op.evict_next_tick = false;

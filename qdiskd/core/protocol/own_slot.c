@@ -215,6 +215,14 @@ static bool test_is_overdue(const struct qd_state *s, uint64_t now_ms)
 	       now_ms >= s->cs.test_sent_ms + s->params.timings.interval_ms / 2;
 }
 
+static uint16_t block_flags(const struct qd_state *s, uint64_t now_ms)
+{
+	const uint64_t uptime_s = s->first_start_ms ? (now_ms - s->first_start_ms) / 1000 + 1 : 0;
+
+	return (uint16_t)((test_is_overdue(s, now_ms) ? QD_BLOCK_TEST_PENDING : 0) |
+			  (uptime_s < QD_BLOCK_UPTIME ? uptime_s : QD_BLOCK_UPTIME));
+}
+
 void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	bool scored = s->params.heuristic_count > 0;
@@ -232,7 +240,7 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 		.writer_id = s->params.node_id,
 		.wall_s = in->wall_s,
 		.state = s->stop.leaving ? QD_STATE_NONE : s->role,
-		.flags = test_is_overdue(s, in->now_ms) ? QD_BLOCK_TEST_PENDING : 0,
+		.flags = block_flags(s, in->now_ms),
 		/* Like CMAN, record a score of 0/0 if there are no heuristics. */
 		.score = (uint16_t)(scored ? s->ranking.score : 0),
 		.score_max = (uint16_t)(scored ? s->ranking.score_max : 0),

@@ -63,11 +63,24 @@ bool peer_may_vote(const struct qd_state *s, const struct qd_peer *m)
 	return m->missed <= peer_miss_limit(m, &s->params);
 }
 
+/* Return the least time for which the block's writer has run qdiskd since it booted, or UINT64_MAX if the
+ * block does not say. */
+static uint64_t uptime_ms(const struct qd_block *b)
+{
+	if (b->has_ext && (b->flags & QD_BLOCK_UPTIME))
+		return ((b->flags & QD_BLOCK_UPTIME) - 1) * 1000ull;
+	return b->ext.flags & QD_EXT_BOOTED ? b->ext.heartbeat_seq * b->ext.interval_ms
+					    : UINT64_MAX;
+}
+
 /* The peer has a new incarnation. Drop the verdicts and fencing attempts that concerned the old
  * one. */
 static void peer_new_incarnation(struct qd_peer *m, uint32_t id, const struct qd_block *b,
-				 struct qd_actions *out)
+				 uint64_t now_ms, struct qd_actions *out)
 {
+	const uint64_t fencing_ms = now_ms - m->op.attempt.began_ms;
+	const bool same_boot =
+		uptime_ms(b) != UINT64_MAX && uptime_ms(b) > fencing_ms + JUST_BOOTED_MS;
 	const bool unsuccessful = m->op.attempts && !peer_fenced(m) && !peer_fabric_fenced(m);
 
 	if (m->up)
@@ -78,7 +91,7 @@ static void peer_new_incarnation(struct qd_peer *m, uint32_t id, const struct qd
 	m->dead = false;
 	m->heartbeats_until_trusted = 0;
 	m->bid_ticks = 0;
-	fence_state_restart(m, b);
+	fence_state_restart(m, b, same_boot);
 }
 
 /* Record a heartbeat that this node has not seen before. The caller has not yet stored the block
@@ -178,14 +191,12 @@ static void peer_apply_notice(struct qd_state *s, uint32_t id,
 	m->notice_reports_cut_off |= notice->cut_off;
 }
 
-/* Record when the incarnation in this block was first read, and when it began if it followed a boot. */
+/* Record when the incarnation in this block was first read, and when its machine booted. */
 static void incarnation_date(struct qd_peer *m, const struct qd_block *b, uint64_t now_ms)
 {
-	const uint64_t age_ms = b->ext.heartbeat_seq * b->ext.interval_ms;
-
 	m->incarnation_ms = now_ms;
-	if (b->ext.flags & QD_EXT_BOOTED)
-		m->boot_ms = age_ms < now_ms ? now_ms - age_ms : 0;
+	if (uptime_ms(b) != UINT64_MAX)
+		m->boot_ms = uptime_ms(b) < now_ms ? now_ms - uptime_ms(b) : 0;
 }
 
 /* Process a valid block that the peer wrote itself. */
@@ -211,7 +222,7 @@ static void peer_apply_block(struct qd_state *s, uint32_t id, const struct qd_bl
 	} else if (!same_incarnation) {
 		/* While this node could not read the slot, the peer may have booted unseen. */
 		m->survived_fencing &= m->read_ms >= s->self.start_ms;
-		peer_new_incarnation(m, id, b, out);
+		peer_new_incarnation(m, id, b, in->now_ms, out);
 		peer_record_heartbeat(m, b, in->now_ms);
 	} else if (qd_block_heartbeat_seq(b) != qd_block_heartbeat_seq(&m->block)) {
 		/* A new heartbeat proves that a successful fencing did not stop the peer, unless

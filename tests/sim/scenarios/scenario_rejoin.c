@@ -102,9 +102,9 @@ SCENARIO(running_node_rejoins_with_a_new_incarnation)
 
 /* ---- With fencing ---- */
 
-/* The power is cut only after the node has rejoined. The result concerns the old incarnation, so the
- * master must evict and fence the new one before it takes that one for dead. */
-SCENARIO(fencing_of_an_old_incarnation_does_not_count_for_the_rejoined_node)
+/* The power is cut only after the node has rejoined. It has not booted in between, so the result
+ * concerns its new incarnation too. */
+SCENARIO(node_that_rejoins_during_its_fencing_is_fenced_once)
 {
 	struct sim_setup s = rejoining_pair(/* fencing */ true);
 
@@ -114,8 +114,9 @@ SCENARIO(fencing_of_an_old_incarnation_does_not_count_for_the_rejoined_node)
 	EXPECT(w->stats.fences == 1, "the node is not being fenced");
 	EXPECT(sim_stage_until(w, 80, sim_stage_settled), "the node does not rejoin");
 	AWAIT(!w->node[1].on, 1000);
-	AWAIT(w->stats.fences == 2, 1000);
-	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 2, 0), "the old result counts");
+	sim_stage_wait(w, 60000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 2, 0), "the result does not count");
+	EXPECT(w->stats.fences == 1, "the node is fenced again");
 }
 
 /* If the master evicted the node first, the new incarnation would cancel the request. */

@@ -243,7 +243,8 @@ static bool is_orphaned_with(qd_mask origins)
 }
 
 CASE(operations_are_orphaned_only_if_no_member_has_requested_one, pacemaker_must_fence,
-     assert_true(is_orphaned_with(qd_bit(3))), assert_false(is_orphaned_with(qd_bit(1) | qd_bit(3))))
+     assert_true(is_orphaned_with(qd_bit(3))),
+     assert_false(is_orphaned_with(qd_bit(1) | qd_bit(3))))
 
 CASE(only_a_success_since_the_network_failure_shows_that_fencing_works, pacemaker_must_fence,
      heard(QD_NEWS_FENCED, 3, 1), assert_true(d.engine.probe.progress.has_fenced), traffic_stalls(),

@@ -102,6 +102,24 @@ CASE(member_is_not_left_to_the_controller, with_devices, means.controller_fences
 
 /* ---- Tasks that outlast their operation ---- */
 
+/* The victim begins a new incarnation while the methods run, on a machine with this uptime. */
+static void restarts_after(uint16_t uptime_s)
+{
+	dies();
+	peer(3)->flags = uptime_s;
+	writes_again(NEXT_ONE);
+	cycle();
+}
+
+CASE(loss_of_power_counts_for_the_next_incarnation_of_the_same_boot, with_methods,
+     restarts_after(200), ends(SUCCESS), is(peer_state(3)->fenced_incarnation, NEXT_ONE))
+CASE(loss_of_power_does_not_count_after_a_boot_without_the_disk, with_methods, restarts_after(2),
+     ends(SUCCESS), assert_false(peer_state(3)->fenced))
+CASE(storage_fencing_does_not_count_for_the_next_incarnation, with_methods, restarts_after(200),
+     ends(FABRIC), stage_is(IDLE), is(peer_state(3)->fabric_fenced_incarnation, 0))
+CASE(no_request_follows_failed_methods_for_the_next_incarnation, with_methods, restarts_after(200),
+     ends(FAILED), cycles(2), stage_is(IDLE), is(m.orders[QD_TASK_REQUEST], 0))
+
 TEST(next_incarnation_is_fenced_by_a_task_of_its_own, with_methods)
 {
 	dies();
