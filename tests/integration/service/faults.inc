@@ -80,7 +80,7 @@ intended_difference() {
 	conf:short_cable_with_disk,4.5:*) echo "restarts resets: once corosync has dropped a silent node, qdiskd fences it a second sooner than Pacemaker" ;;
 	conf:lost_disk:*) echo "restarts resets downtime: a node that has lacked the disk for path_timeout is fenced" ;;
 	conf:link_to_room_with_disk,*:[35]:????) echo "downtime: without outage mode, the room with the disk wins" ;;
-	conf:power_after_disk_loss:* | *:power_and_disk:*:2:fast | *:request_without_qdiskd:*:2:fast)
+	*:power_after_disk_loss:* | *:power_and_disk:*:2:fast | *:request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
 	add:*) ;;
 	*:power_and_disk:*:3:fast | *:lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
