@@ -16,6 +16,7 @@ static const uint64_t kept =
 	BIT(CAP_SYS_BOOT) |    /* to reboot this node */
 	BIT(CAP_SYS_NICE) |    /* for the real-time priority of the self-fencing threads */
 	BIT(CAP_IPC_LOCK) |    /* without it every new page counts against a limit (MCL_FUTURE) */
+	BIT(CAP_NET_RAW) |     /* to ping the live members after a proof of death */
 	BIT(CAP_KILL) |	       /* to kill the configuration reader, which runs as another user,
 				* and heuristics that have changed their user */
 	BIT(CAP_DAC_OVERRIDE); /* logfile and status_file may be in another user's directory */

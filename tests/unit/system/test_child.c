@@ -266,7 +266,7 @@ static int daemon_drops(void)
 {
 	return !keeps_only(privileges_drop, BIT(CAP_SYS_BOOT) | BIT(CAP_SYS_NICE) |
 						    BIT(CAP_IPC_LOCK) | BIT(CAP_KILL) |
-						    BIT(CAP_DAC_OVERRIDE));
+						    BIT(CAP_NET_RAW) | BIT(CAP_DAC_OVERRIDE));
 }
 
 static int parser_drops(void)

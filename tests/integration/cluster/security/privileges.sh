@@ -7,7 +7,7 @@
 cluster_enter "$@"
 
 # The mask of DAC_OVERRIDE, KILL, IPC_LOCK, SYS_BOOT and SYS_NICE. See qdiskd(8), "PRIVILEGES".
-KEPT=0000000000c04022
+KEPT=0000000000c06022
 HEURISTICS=$(cd "$(dirname "$0")/../../../../heuristics" && pwd)
 
 # Install two heuristics. "probe" records its environment, descriptors and capabilities. From its
@@ -60,7 +60,7 @@ cluster_starts() {
 	await 15 status_is 1 '"\(.score)/\(.score_max)"' 10/11	# all but the sleeper
 }
 
-the_daemon_keeps_five_capabilities_in_each_thread() {
+the_daemon_keeps_six_capabilities_in_each_thread() {
 	threads_have 1 CapEff $KEPT
 	threads_have 1 CapPrm $KEPT
 	threads_have 1 CapInh 0000000000000000
@@ -147,7 +147,7 @@ cluster_start 2 votes=1 heuristics="
 scripts_write
 log_file_add
 scenario cluster_starts
-scenario the_daemon_keeps_five_capabilities_in_each_thread
+scenario the_daemon_keeps_six_capabilities_in_each_thread
 scenario daemon_descriptors_are_close_on_exec
 scenario heuristics_have_all_capabilities_of_root
 scenario scripts_have_three_descriptors_and_a_path
