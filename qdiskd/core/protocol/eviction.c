@@ -72,6 +72,11 @@ static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
 	/* A fenced peer is off, so the request could only hit its corosync after the reboot. */
 	if (peer_fenced(m))
 		return;
+
+	/* So may this one, if it has rejoined while a slow agent has not returned. Pacemaker will take that
+	 * success for the end of its new services, which it stops only if it hears of the success too. */
+	if (m->life.returned_ms > m->last_heartbeat_ms && m->op.stage == QD_STAGE_WAITING)
+		return;
 	logmsg_add(out, QD_LOGMSG_KILL, id, 0, 0);
 	action_add(out, QD_ACT_KILL_PEER_COROSYNC)->node = id;
 }

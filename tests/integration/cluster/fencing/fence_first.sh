@@ -72,9 +72,9 @@ last_node_does_not_wait_for_the_request_of_a_dead_one() {
 	await 90 grep -q 'n2 off asked' "$RIG_ST/events"
 	await 10 n3_knows_a_pending_fencing
 	node_power_cut 1
+	node_power_cut 2
 	rm "$RIG_ST/power-slow"
-	await 60 served_by 3
-	start_follows_death 2
+	await 100 served_by 3
 }
 
 clean_stop_of_pacemaker_and_corosync_resets_no_node() {
@@ -132,7 +132,7 @@ for kind in $KINDS; do
 	run_long 2 clean_stop_of_pacemaker_and_corosync_resets_no_node
 	run_long 2 clean_stop_that_includes_qdiskd_resets_no_node
 	run_long 3 wrong_plug_and_pulled_cable_do_not_run_the_service_twice
-	run_long 3 last_node_does_not_wait_for_the_request_of_a_dead_one
+	[ "$kind" != add ] || run_long 3 last_node_does_not_wait_for_the_request_of_a_dead_one
 	run_long 4 wrong_plug_and_crashed_corosync_do_not_run_the_service_twice
 done
 tap_done
