@@ -1,12 +1,12 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# privileges.sh: check that qdiskd drops all but five capabilities and still works without the
+# privileges.sh: check that qdiskd drops all but six capabilities and still works without the
 # others, and that its heuristics run with root's full capabilities in a clean environment.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 cluster_enter "$@"
 
-# The mask of DAC_OVERRIDE, KILL, IPC_LOCK, SYS_BOOT and SYS_NICE. See qdiskd(8), "PRIVILEGES".
+# The mask of DAC_OVERRIDE, KILL, NET_RAW, IPC_LOCK, SYS_BOOT and SYS_NICE. See qdiskd(8), "PRIVILEGES".
 KEPT=0000000000c06022
 HEURISTICS=$(cd "$(dirname "$0")/../../../../heuristics" && pwd)
 
