@@ -51,6 +51,7 @@ members_that_ignore_the_ping_are_heard_through_knet() {
 	only_the_victim_is_dropped "$victim"
 	[ "$(pings_received "$live")" = $((before + 1)) ]
 	for n in $(all_nodes); do node_exec "$n" sysctl -qw net.ipv4.icmp_echo_ignore_all=0; done
+	cluster_restore
 }
 
 # An early end would drop the unplugged node little more than the consensus timeout after the fault. The
