@@ -24,6 +24,7 @@
 #include "fence_proof.h"
 #include "fence_trust.h"
 #include "fencing.h"
+#include "fencing_input.h"
 #include "heuristics.h"
 #include "instance_lock.h"
 #include "log_backoff.h"
@@ -276,9 +277,18 @@ static void on_runner(int fd, void *data)
 	runner_dispatch(&d->runner, daemon_now_ms());
 }
 
+/* A read may show that a peer's corosync has exited. Its fencing can begin a second later, but only if a
+ * survey has been taken in between, and the ticks can be too far apart for that. */
+static void on_disk(int fd, void *data)
+{
+	fencing_input_update(data);
+	disk_io_on_event(fd, data);
+	pacemaker_watch_tick(data);
+}
+
 static int parts_watch(struct daemon *d)
 {
-	int rc = loop_add(&d->loop, aio_fd(d->aio), LOOP_FIRST | LOOP_EVENT, disk_io_on_event, d);
+	int rc = loop_add(&d->loop, aio_fd(d->aio), LOOP_FIRST | LOOP_EVENT, on_disk, d);
 
 	if (rc == 0)
 		rc = loop_add(&d->loop, cs_fd(d->cs), LOOP_FIRST, on_corosync, d);

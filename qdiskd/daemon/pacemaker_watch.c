@@ -221,6 +221,10 @@ static bool survey_due(const struct pacemaker_watch *w, uint64_t now_ms)
 
 	if (w->outdated)
 		return true;
+
+	/* The fencing of a lost node may be waiting for Pacemaker to notice the loss. */
+	if (w->cib_changed && (nodes->online & ~w->members) && now_ms - w->changed_ms < REACTION_MS)
+		return true;
 	if (w->survey.state == SURVEY_ABSENT && w->on_proxmox)
 		return now_ms - w->survey_ms >= GUESTS_PERIOD_MS;
 	if (w->survey.state == SURVEY_ABSENT)

@@ -32,7 +32,7 @@ struct pacemaker_watch {
 	uint64_t changed_ms; /* when the CIB file or the membership last changed */
 	uint64_t moved_ms;   /* when a survey last found that nodes or services had changed */
 	qd_mask members;     /* corosync's members at that time */
-	qd_mask exited;	     /* qd_proofs.exited at the last tick */
+	qd_mask exited;	     /* qd_proofs.exited as last examined */
 	bool watching;	     /* inotify reports changes of the CIB file */
 	bool missing_logged; /* the lack of that watch has been logged */
 	bool on_proxmox;     /* this is a node of Proxmox VE, so the surveys report its guests */
@@ -41,7 +41,8 @@ struct pacemaker_watch {
 /** Start to watch the CIB file. Call this once, after qd_engine_init(). It may wait for a disk. */
 void pacemaker_watch_begin(struct daemon *d);
 
-/** Start a survey if one is due. Call this at each tick, and when the daemon begins to stop. */
+/** Start a survey if one is due. Call this at each tick, after each read of the disk, and when the daemon
+ * begins to stop. */
 void pacemaker_watch_tick(struct daemon *d);
 
 /** Keep a listener running if the cluster uses Pacemaker. Call this at each tick. */

@@ -331,6 +331,11 @@ TEST(rewritten_or_deleted_cib_file_causes_a_survey_and_a_check_at_once, watching
 CASE(membership_change_causes_a_survey_at_once, idle, (void)pass(95), is(pass(5), 0),
      d.cs_state.members = 1, is(pass(1), 1))
 
+CASE(cib_change_is_surveyed_at_once_while_a_lost_node_is_shown_as_online, idle,
+     d.cs_state.members = 1, is(pass(1), 1), watcher_says(CIB_WATCHER_CHANGED),
+     pacemaker.cluster.nodes.online = 1, is(pass(1), 1), watcher_says(CIB_WATCHER_CHANGED),
+     is(pass(1), 0))
+
 /* ---- The surveys after a change ---- */
 
 static void cib_changes(void)
