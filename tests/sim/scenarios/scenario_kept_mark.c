@@ -61,6 +61,33 @@ SCENARIO(paused_node_is_fenced_by_daemons_that_never_saw_it_run)
 	}
 }
 
+/* The last node votes with the first, which evicts it but cannot fence it. Then the first one dies too. */
+SCENARIO(node_that_was_evicted_but_not_fenced_is_fenced_by_daemons_that_start_later)
+{
+	for (uint32_t nodes = 3; nodes <= 5; nodes++) {
+		struct sim_setup s = sim_stage_default_times(nodes);
+
+		s.fence_ok_per_mille = 0;
+		sim_stage(w, s);
+		for (uint32_t i = 1; i < nodes - 1; i++) {
+			sim_daemon_stop(w, &w->node[i]);
+			sim_stage_wait(w, 3000);
+			sim_corosync_stop(w, &w->node[i], /* clean */ true);
+		}
+		sim_stage_wait(w, 20000);
+		sim_power_off(w, &w->node[nodes - 1], "dies");
+		sim_stage_wait(w, 20000);
+		EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 1, nodes, 0),
+		       "it is not evicted");
+		sim_power_off(w, &w->node[0], "dies");
+		w->setup.fence_ok_per_mille = 1000;
+		sim_corosync_start(w, &w->node[1]);
+		sim_daemon_start(w, &w->node[1]);
+		sim_stage_wait(w, 120000);
+		EXPECT(sim_all_quorate(w, 2), "node 2 does not take over");
+	}
+}
+
 SCENARIO(mark_of_a_dead_node_expires_without_fencing)
 {
 	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
