@@ -267,6 +267,13 @@ static const enum sim_fault relapse_faults[] = {
 	SIM_F_MERGE,	     SIM_F_DISK_HANGS,	  SIM_F_OUTAGE,
 };
 
+/* With slow agents, the node is often fenced while it runs, and its daemon restarts meanwhile. */
+static const enum sim_fault slow_agent_faults[] = {
+	SIM_F_TWO_WAY_SPLIT, SIM_F_TWO_WAY_SPLIT, SIM_F_TWO_WAY_SPLIT, SIM_F_DAEMON_KILLED,
+	SIM_F_DAEMON_KILLED, SIM_F_DAEMON_KILLED, SIM_F_NODE_DIES,     SIM_F_MERGE,
+	SIM_F_DISK_HANGS,    SIM_F_DISK_LOST,	  SIM_F_OUTAGE,
+};
+
 #define ONE_OF(faults) ((faults)[sim_plan_random(w, 0, sizeof(faults) / sizeof((faults)[0]) - 1)])
 
 /* In some runs, qdiskd starts so late after a boot that the node first rejoins without it. */
@@ -277,11 +284,16 @@ static void relapses_plan(struct sim_world *w)
 
 	w->node[w->setup.seed % w->setup.nodes].daemon_is_late = sim_rng_chance(&w->plan, 400);
 	w->heal_at = w->now;
+
+	/* A quarter of the runs with slow agents begin with a lasting outage of the disk. */
+	for (uint32_t i = 0; w->setup.linger_ms && w->setup.seed % 8 < 2 && i < w->setup.nodes; i++)
+		sim_fault_now(w, &w->node[i], SIM_F_DISK_LOST);
 	w->fault_count = (uint32_t)sim_plan_random(w, 3, 6);
 	for (uint32_t i = 0; i < w->fault_count; i++) {
-		w->fault[i] = (struct sim_planned){ .at = w->heal_at,
-						    .fault = ONE_OF(relapse_faults),
-						    .stream = i };
+		const enum sim_fault fault =
+			w->setup.linger_ms ? ONE_OF(slow_agent_faults) : ONE_OF(relapse_faults);
+
+		w->fault[i] = (struct sim_planned){ .at = w->heal_at, .fault = fault, .stream = i };
 		w->heal_at += sim_plan_random(w, 0, 1000 * gap_ms);
 	}
 }
