@@ -98,7 +98,7 @@ struct qd_fence_op {
 	bool task_counts;   /* its result is still wanted */
 	bool task_stopping; /* it needs no order to stop, or has had one */
 
-	/* What fence_qdisk has asked for. */
+	/* What fence_qdisk has asked for, or what Pacemaker would ask for if it had quorum. */
 	uint64_t
 		requested; /* the incarnation whose end Pacemaker is still waiting for; 0 if none */
 	uint64_t rejoined_ms; /* when the peer may first have joined since that was recorded */

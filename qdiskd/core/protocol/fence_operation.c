@@ -396,6 +396,10 @@ void fence_if_allowed(struct qd_state *s, uint32_t id, const struct qd_input *in
 	if (reason == QD_FENCE_REASON_NONE)
 		return;
 	fence_op_begin(m, reason, in->now_ms);
+
+	/* Pacemaker makes its own request only when it has quorum, which may be after the peer's boot. */
+	if (reason == QD_FENCE_REASON_LOST)
+		request_record(m);
 	logmsg_add(out, QD_LOGMSG_FENCE_START, id, m->op.attempts, reason);
 
 	/* The block of this cycle must already tell the other members that the methods are running. */

@@ -37,7 +37,7 @@ static bool seems_rebooted(const struct qd_peer *m)
 /* An incarnation is not recorded if it has shut down, or if the peer has been a member since its last
  * heartbeat. The machine may have booted before the request and be running without qdiskd, so that a
  * later start of qdiskd would look like a boot. */
-static void request_record(struct qd_peer *m)
+void request_record(struct qd_peer *m)
 {
 	if (m->life.returned_ms > m->last_heartbeat_ms)
 		return;

@@ -32,6 +32,18 @@ static void fencing_has_begun(void)
 	is(m.fences, 1);
 }
 
+static void boots_before_the_agent_returns(void)
+{
+	fencing_has_begun();
+	writes_again(0xBEEF);
+	peer(3)->ext.flags = QD_EXT_BOOTED;
+	peer(3)->ext.heartbeat_seq = 1;
+	cycles(TKO_UP + 3);
+}
+
+CASE(reboot_answers_the_request_that_has_waited_for_quorum, boots_before_the_agent_returns,
+     is(request(3), QD_FENCE_STATUS_REBOOTED))
+
 /* The followers wait for as long as the master's block says so. */
 TEST(fenced_node_whose_corosync_has_crashed_is_evicted, node_3_hosts)
 {

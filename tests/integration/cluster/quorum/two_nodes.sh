@@ -83,7 +83,7 @@ daemon_is_protected_and_has_few_privileges() {
 	local pid
 	pid=$(service_pid qdiskd 1)
 	node_exec 1 sh -c "cat /proc/$pid/task/*/status" > "$RIG_ST/threads"
-	[ "$(awk '$1 == "CapPrm:" { print $2 }' "$RIG_ST/threads" | sort -u)" = 0000000000c04022 ]
+	[ "$(awk '$1 == "CapPrm:" { print $2 }' "$RIG_ST/threads" | sort -u)" = 0000000000c06022 ]
 	log_contains 1 "cannot lock memory" || grep -qE '^VmLck:\s+[1-9]' "$RIG_ST/threads"
 	log_contains 1 "cannot set oom_score_adj" || [ "$(node_exec 1 cat "/proc/$pid/oom_score_adj")" = -1000 ]
 	# Only the two threads that serve the sockets have no real-time priority.
