@@ -63,6 +63,23 @@ fenced_node_comes_back_although_qdiskd_dies_during_the_reboot() {
 	service_moves_once
 }
 
+# Pacemaker makes its first request when the vote returns, which is after the boot.
+node_that_boots_before_the_agent_returns_is_not_reset_again() {
+	touch "$RIG_ST/lingers"
+	# shellcheck disable=SC2016	# expanded inside the node
+	program_wrap 1 fence_ipmilan '[ $# != 0 ] || { input=$(cat); echo "$input" | "$0.real"; status=$?
+		while [ -e '"$RIG_ST"'/lingers ] && echo "$input" | grep -qx action=off; do sleep 0.1; done; exit $status; }'
+	cable_down 2
+	await 60 node_off 2
+	node_boot 2
+	corosync_start 2
+	qdiskd_start 2
+	await 60 log_contains 1 "Pacemaker reports that it has fenced n2"
+	await 60 served_by 1
+	rm "$RIG_ST/lingers"
+	[ "$(event_count "n2 death")" = 1 ]
+}
+
 n3_knows_a_pending_fencing() { node_exec 3 timeout 10 stonith_admin --history n2 --verbose --output-as=xml | grep -q 'status="pending"'; }
 
 # The request of n1 stays in the history of n3 as pending, but nobody will report its result.
@@ -131,6 +148,7 @@ for kind in $KINDS; do
 	run_long 2 fenced_node_comes_back_although_qdiskd_dies_during_the_reboot
 	run_long 2 clean_stop_of_pacemaker_and_corosync_resets_no_node
 	run_long 2 clean_stop_that_includes_qdiskd_resets_no_node
+	[ "$kind" != conf ] || run_long 2 node_that_boots_before_the_agent_returns_is_not_reset_again
 	run_long 3 wrong_plug_and_pulled_cable_do_not_run_the_service_twice
 	[ "$kind" != add ] || run_long 3 last_node_does_not_wait_for_the_request_of_a_dead_one
 	run_long 4 wrong_plug_and_crashed_corosync_do_not_run_the_service_twice
