@@ -161,7 +161,10 @@ static bool seems_to_run(const struct qd_state *s, const struct qd_peer *m)
 /* Return the lost hosts for which this node's own evidence calls for the wait.
  *
  * A silent node is left to Pacemaker while that knows of it, so that a loss of power costs no time. A
- * doubt lasts, because a target falls silent before its fencing has ended. */
+ * doubt lasts, because a target falls silent before its fencing has ended.
+ *
+ * A node that is proven off is fenced within a moment. With quorum, Pacemaker's controller could make a
+ * request of its own meanwhile, and would then wait for a whole reboot. */
 static qd_mask awaited_hosts(const struct qd_state *s, qd_mask hosts)
 {
 	qd_mask awaited = 0;
@@ -170,7 +173,8 @@ static qd_mask awaited_hosts(const struct qd_state *s, qd_mask hosts)
 		const struct qd_peer *m = peer_of(s, id);
 
 		if (m->op.stage != QD_STAGE_UNDEFINED &&
-		    (qd_has(s->fence_first.doubted, id) || seems_to_run(s, m)))
+		    (qd_has(s->fence_first.doubted, id) || seems_to_run(s, m) ||
+		     qd_proven_off(s, id)))
 			awaited |= qd_bit(id);
 	}
 	return awaited;
