@@ -196,15 +196,14 @@ $(targets)
 
 A majority of three nodes keeps its quorum, so Pacemaker fences, and starts the service only after the whole reboot.
 Its reaction and that reboot take about 6 s whatever the arbiter, and a crashed corosync gets 1 s to restart. Without a
-proof, qdisk has nothing to shorten there. With three nodes, a proof also waits for a packet from the other live member,
-which can take a quarter of the token timeout.
+proof, qdisk has nothing to shorten there, so those times differ only by the phase of corosync's token.
 
 ## The times
 
 A failover lasts from the fault until the service runs on another node, and is the median of the rounds. An asterisk
 marks rounds in which the service did not move, as when a node without a cable fences its peer through the disk.
-Pacemaker's controller sleeps for a second whenever it finds its own updates of the CIB still pending, and the agent
-polls the BMC once a second, so two rounds of one measurement can differ by whole seconds.
+Pacemaker's controller sleeps for a second whenever it finds its own updates of the CIB still pending, so two rounds of
+one measurement can differ by whole seconds.
 
 The pause is the longest one tried that neither cost a node nor restarted the service. The tries are a third of the
 token apart, and 0.0 s means that all of them did harm. Near the limit, the outcome depends on the phases of corosync's

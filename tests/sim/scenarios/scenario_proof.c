@@ -97,6 +97,20 @@ SCENARIO(node_that_proves_the_master_off_succeeds_it_at_once)
 	}
 }
 
+/* With quorum, Pacemaker's controller could request a reboot of its own. */
+SCENARIO(machine_that_is_off_is_fenced_before_the_vote)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		sim_power_off(w, cluster_start(w, nodes, nodes), "loses power");
+		for (uint32_t ms = 0; ms < PROOF_MS && !is_dropped(w, qd_bit(nodes)); ms += 10)
+			sim_stage_wait(w, 10);
+		sim_stage_wait(w, 100);
+		EXPECT(!w->node[0].co.reported_quorate, "the vote has not waited");
+		sim_stage_wait(w, 2500);
+		EXPECT(w->node[0].co.reported_quorate, "the survivors have no quorum");
+	}
+}
+
 SCENARIO(node_whose_corosync_has_died_is_dropped_early_and_fenced_before_the_vote)
 {
 	for (uint32_t i = 0; i < 12; i++) {
