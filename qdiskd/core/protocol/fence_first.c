@@ -88,12 +88,16 @@ static bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask acc
 	return m->host_incarnation && !has_given_up_services(s, id, accounted);
 }
 
-/* Return when a vote that has waited for the peer's fencing gets the services started soonest, or 0. */
+/* Return when a vote that has waited for the peer's fencing gets the services started soonest, or 0.
+ * The fencing of a node that is off ends while the controller still sleeps after its election, and that
+ * takes in the success and the quorum together. */
 static uint64_t vote_due_ms(const struct qd_state *s, uint32_t id)
 {
 	const uint64_t heard_ms = peer_of(s, id)->news.fenced.heard_ms;
 
-	return heard_ms && qd_has(s->fence_first.nodes, id) ? heard_ms + CONTROLLER_SLEEP_MS : 0;
+	if (!heard_ms || !qd_has(s->fence_first.nodes, id) || qd_proven_off(s, id))
+		return 0;
+	return heard_ms + CONTROLLER_SLEEP_MS;
 }
 
 /* Update qd_peer.host_incarnation, and return the peers for which it is set. */
