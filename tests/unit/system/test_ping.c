@@ -52,8 +52,23 @@ static unsigned replies_sent(void)
 	return replies;
 }
 
-CASE(ipv4_host_answers, only_loopback, is(replies_sent(), 0), assert_true(answers("127.0.0.1")),
-     is(replies_sent(), 1))
-CASE(ipv6_host_answers, only_loopback, assert_true(answers("::1")))
-CASE(host_without_a_route_does_not_answer, only_loopback, assert_false(answers("192.0.2.1")),
-     assert_false(answers("2001:db8::1")))
+TEST(ipv4_host_answers)
+{
+	only_loopback();
+	is(replies_sent(), 0);
+	assert_true(answers("127.0.0.1"));
+	is(replies_sent(), 1);
+}
+
+TEST(ipv6_host_answers)
+{
+	only_loopback();
+	assert_true(answers("::1"));
+}
+
+TEST(host_without_a_route_does_not_answer)
+{
+	only_loopback();
+	assert_false(answers("192.0.2.1"));
+	assert_false(answers("2001:db8::1"));
+}
