@@ -75,6 +75,20 @@ turns "red ends if the peer is unfit too" red yellow qdisk-health=yellow qdisk-s
 qdiskd_reports ''
 turns "node keeps its color if its own score is unknown" green green $green $scored
 
+# rewrites NAME OLD COUNT NEW: with the color OLD in the CIB, the agent must ask for so many rewrites.
+rewrites() {
+	turns "$1 gets a color" "$2" "$4"
+	[ "$(grep -cx -- --refresh "$dir/updates")" = "$3" ]
+	verdict "$1 has $3 rewrites" $? "$(tr '\n' '|' <"$dir/updates")"
+}
+
+qdiskd_reports 1
+rewrites "fit node whose color was erased" '' 1 green
+rewrites "fit node with a color" green 0 green
+qdiskd_reports 0
+rewrites "unfit node whose color was erased" '' 1 yellow
+rewrites "unfit node with a color" yellow 0 yellow
+
 # after NAME UNFIT_MS COLOR: a monitor must choose this color for a node that has
 # been unfit for so long.
 after() {

@@ -64,6 +64,18 @@ recovered_node_gets_the_service() {
 	no_node_harmed
 }
 
+# Pacemaker's controller does this to a node that it loses for a moment, even if that node keeps running.
+color_that_is_erased_from_the_cib_returns() {
+	node_exec 1 cibadmin --delete --xpath "//node_state[@uname='pcmk-1']//nvpair[@name='qdisk-health']"
+	await 30 cib_has_a_color_of_pcmk_1
+	await 120 page_from 1
+	node_exec 1 timeout 120 crm_resource --wait
+	no_node_harmed
+}
+cib_has_a_color_of_pcmk_1() {
+	node_exec 1 cibadmin --query --xpath "//node_state[@uname='pcmk-1']//nvpair[@name='qdisk-health']" > /dev/null 2>&1
+}
+
 why_reports_a_timeout() {
 	[[ $(node_exec 2 "$RIG_BUILD/qdisk-tool" why --json --since 1h) == *"timed out on pcmk-2"* ]]
 }
@@ -185,6 +197,7 @@ client_start
 scenario cold_start_avoids_the_unfit_node
 scenario_long standby_of_the_fit_node_leaves_the_service_to_the_unfit_one
 scenario recovered_node_gets_the_service
+scenario color_that_is_erased_from_the_cib_returns
 scenario common_failure_stops_nothing
 scenario_long short_recovery_of_the_other_node_moves_nothing
 scenario service_moves_to_the_only_node_that_recovers
