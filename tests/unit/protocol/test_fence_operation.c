@@ -81,6 +81,9 @@ CASE(operation_that_stays_pending_for_good_does_not_prevent_fencing, with_device
      pacemaker_is_fencing(), cycles(10 * SECOND + 1), stage_is(REQUEST))
 CASE(request_of_a_node_that_has_left_is_not_waited_for, with_devices, pacemaker_is_fencing(),
      m.in.probe.progress.orphaned = true, cycles(2 * SECOND), stage_is(REQUEST))
+CASE(corosync_that_has_rejoined_during_a_pending_operation_is_not_killed, with_devices,
+     stop_heartbeats(3, 2), members_become(N1_N2), members_become(ALL), pacemaker_is_fencing(),
+     is(m.evictions, 1), is(m.kills, 0))
 CASE(fence_qdisk_is_never_kept_waiting_by_an_operation_that_waits_for_it, with_methods,
      pacemaker_is_fencing(), is(request(3), QD_FENCE_STATUS_ALLOWED), ends(SUCCESS), stage_is(IDLE),
      is(m.fences, 0))
