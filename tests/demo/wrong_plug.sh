@@ -23,7 +23,6 @@ say "" "Two nodes run corosync, Pacemaker and qdiskd in namespaces on this machi
 
 title "The pair starts"
 cluster_make add 2 2
-starts_record
 pacemaker_is_idle
 say "The client receives: $(tail -n 1 "$RIG_ST/page.log" | cut -d ' ' -f 3-)"
 

@@ -84,10 +84,10 @@ cluster_join() {
 	for n; do
 		node_respawn "$n" off
 		autostart off "$n"
-		await 30 refute node_dying "$n" || return 1
-		if ! node_on "$n"; then node_boot "$n" || return 1; fi
-		if ! service_pid corosync "$n" > /dev/null; then corosync_start "$n" || return 1; fi
-		if ! qdiskd_running "$n"; then qdiskd_start "$n" || return 1; fi
+		await 30 refute node_dying "$n" || return
+		if ! node_on "$n"; then node_boot "$n" || return; fi
+		if ! service_pid corosync "$n" > /dev/null; then corosync_start "$n" || return; fi
+		if ! qdiskd_running "$n"; then qdiskd_start "$n" || return; fi
 	done
 }
 

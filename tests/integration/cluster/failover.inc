@@ -9,8 +9,6 @@
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-# shellcheck source=tests/lib/rig/mounts.sh
-. "$RIG_DIR/mounts.sh"
 
 WEB_ADDRESS=$RIG_NET.100
 GATEWAY=$RIG_NET.254

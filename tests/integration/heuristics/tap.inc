@@ -58,13 +58,17 @@ finish() {
 
 now_ms() { echo $(($(date +%s%N) / 1000000)); }
 
-# run COMMAND...: set $status and $took_ms, and write the output to $dir/out and $dir/err.
+# Print for how long processes have had to wait for a CPU so far, or 0 if the kernel does not record that.
+cpu_wait_ms() { echo $((($(sed -n 's/^some.*total=//p' /proc/pressure/cpu 2>/dev/null) + 0) / 1000)); }
+
+# run COMMAND...: set $status, $took_ms and $stalled_ms, and write the output to $dir/out and $dir/err.
 run() {
 	printf '%s\0' "$@" >"$dir/ran"
-	start_ms=$(now_ms)
+	stalled_ms=$(cpu_wait_ms) start_ms=$(now_ms)
 	timeout -k 1 30 "$@" </dev/null >"$dir/out" 2>"$dir/err"
 	status=$?
 	took_ms=$(($(now_ms) - start_ms))
+	stalled_ms=$(($(cpu_wait_ms) - stalled_ms))
 }
 
 # check NAME STATUS PATTERN COMMAND...: the command must exit with STATUS and print exactly one line
@@ -84,15 +88,14 @@ check() {
 }
 
 # took_between NAME MIN_MS MAX_MS: check the duration of the last run. A run that took too long is
-# repeated up to five times, because a busy machine can slow it down but never speed it up.
+# repeated once, if waiting for a CPU can account for the excess.
 took_between() {
-	for _ in 1 2 3 4 5; do
-		[ "$took_ms" -gt "$3" ] || break
-		echo "# rerun: $1: took $took_ms ms, expected $2 to $3"
+	if [ -n "${TESTS_MAY_RETRY:-}" ] && [ "$took_ms" -gt "$3" ] && [ $((took_ms - stalled_ms)) -le "$3" ]; then
+		echo "# rerun: $1: took $took_ms ms, expected $2 to $3, and processes waited $stalled_ms ms for a CPU"
 		start_ms=$(now_ms)
 		xargs -0 -a "$dir/ran" timeout -k 1 30 >/dev/null 2>&1
 		took_ms=$(($(now_ms) - start_ms))
-	done
+	fi
 	[ "$took_ms" -ge "$2" ] && [ "$took_ms" -le "$3" ]
 	verdict "$1" $? "took $took_ms ms, expected $2 to $3"
 }

@@ -20,7 +20,8 @@
 #	WHY       'true' or 'false': whether 'qdisk-tool why' agrees with the truth; '-' if there is
 #	          no quorum disk that it could read
 #
-# If the cluster or the fault cannot be produced, there is no such line.
+# If the cluster or the fault cannot be produced, there is no such line. The line "stall MS" gives the
+# longest stall of the machine during the run. It is left out if a failed run may have done harm.
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster/cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
@@ -217,8 +218,21 @@ run() {
 	lun_release
 }
 
+# run_failed COMMAND
+run_failed() {
+	echo "failed: $1"
+	logs_print
+	lun_release
+	[ "$BASH_SUBSHELL" = 0 ] || return 0
+	lateness_end
+	! may_be_repeated 0 || echo "stall $LATE_MS"
+}
+
+lateness_begin
 set -eE
-trap 'echo "failed: $BASH_COMMAND"; logs_print; lun_release' ERR
+trap 'run_failed "$BASH_COMMAND" || :' ERR
 run "$@"
+lateness_end
 logs_print || :
+echo "stall $LATE_MS"
 cat "$RIG_ST/result"

@@ -21,8 +21,8 @@
 # that, or if 'qdisk-tool status' has predicted the wrong outcome. A second test fails if
 # 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
 #
-# A failure after a stall of the machine is treated like that of a scenario; see scenario.sh. A service
-# that has run twice is always a failure.
+# Only a run without a result, or one that is worse in nothing but its downtime, can be repeated after a
+# stall of the machine during that run; see scenario.sh. Every other failure is final.
 #
 # A plain majority loses every even split, so such a case has no run without a quorum disk. The service
 # must run, and only once, and no node of the winning side may be reset or stop it.
@@ -157,20 +157,33 @@ are_intended() {
 	for count in $3; do [[ " ${intended%%:*} " == *" $count "* ]] || return 1; done
 }
 
-# fail NAME TEST KIND CASE: report that this test has failed. One that load can explain is first added
-# to $postponed, because its rerun would discard the failures that are not yet reported.
-fail() {
-	if ! grep -qs 'the service runs twice' "$results/$4.$3.log" && [[ $(result "$3" "$4") != [01]\ 1* ]]; then
-		[ -n "$is_last" ] || { postponed+=("${*:2}"); return; }
-		retry_if_stalled "$1" "$LATE_MS"
+# unfinished_kind KIND CASE: print the kind of the run that has no result, preferring that with the disk.
+unfinished_kind() { if [ -z "$(result "$1" "$2")" ]; then echo "$1"; else control_of "$1"; fi; }
+
+# late NAME KIND CASE: this test has failed in its setup, or has missed a deadline. It is reported
+# after all other tests, because its rerun would discard the failures that are not yet reported.
+late() {
+	local stall_ms
+	stall_ms=$(sed -n 's/^stall //p' "$results/$3.$2.log")
+	if ! is_stall "${stall_ms:-0}"; then
+		not_ok "$1"
+		return
 	fi
-	not_ok "$1"
+	late_tests+=("$1") late_stalls+=("$stall_ms")
+}
+
+late_tests_report() {
+	local i
+	for i in "${!late_tests[@]}"; do
+		retry_if_stalled "${late_tests[i]}" "${late_stalls[i]}"
+		not_ok "${late_tests[i]}"
+	done
 }
 
 # compare KIND CASE: report whether the case is no worse with this kind of cluster.
 compare() {
 	local name="$2 is no worse with $1" found expected
-	has_results "$1" "$2" || { fail "$name" compare "$@"; return; }
+	has_results "$1" "$2" || { late "$name" "$(unfinished_kind "$@")" "$2"; return; }
 	found=$(shortcomings "$1" "$2" | xargs)
 	expected=$(expected_failure "$2")
 	if [ -n "$found" ] && are_intended "$1" "$2" "$found"; then
@@ -181,7 +194,7 @@ compare() {
 		return
 	fi
 	diag "worse in: ${found:-nothing}${expected:+; faults.inc expects: ${expected%%:*}}"
-	fail "$name" compare "$@"
+	if [[ $found == downtime && -z $expected ]]; then late "$name" "$1" "$2"; else not_ok "$name"; fi
 }
 
 # is_explained KIND CASE
@@ -193,8 +206,9 @@ is_explained() {
 explain() {	# KIND CASE
 	local name="$2 is explained truthfully with $1"
 	case $(result "$1" "$2") in
+	'') late "$name" "$1" "$2" ;;
 	*' -') skip "$name" "the quorum disk cannot be read" ;;
-	*) if is_explained "$1" "$2"; then ok "$name"; else fail "$name" explain "$@"; fi ;;
+	*) check "$name" is_explained "$1" "$2" ;;
 	esac
 }
 
@@ -217,16 +231,13 @@ for case in "${cases[@]}"; do
 done
 
 runs_prepare
-lateness_begin
 run_missing "$here/observe.sh" "${cases[@]}"
-lateness_end
-postponed=() is_last=
+late_tests=() late_stalls=()
 for case in "${cases[@]}"; do
 	for kind in $kinds; do
 		compare "$kind" "$case"
 		explain "$kind" "$case"
 	done
 done
-is_last=1
-for test in "${postponed[@]}"; do $test; done
+late_tests_report
 tap_done

@@ -68,16 +68,8 @@ node_shuts_down() {
 	UP=$(others "$1")
 }
 
-# Bring all nodes of $UP into one healthy cluster. If that fails, power-cycle them and try again.
+# Bring all nodes of $UP into one healthy cluster.
 everybody_in() {
-	local n
-	everybody_joins && return
-	scenario_save everyday
-	rerun_announce "the nodes have not formed a cluster, and are power-cycled"
-	for n in $UP; do node_off "$n" || node_power_cut "$n"; done
-	everybody_joins
-}
-everybody_joins() {
 	if [ -n "$PACEMAKER" ]; then
 		cluster_restore
 	else
@@ -92,32 +84,24 @@ everybody_joins() {
 # with the fault; see cost.inc. The arguments "master", "follower" and "all" are replaced by the
 # nodes that currently have that role.
 #
-# A row that fails because the machine is busy is tried up to three times. After that, the script
-# asks the test runner to run it again with no other tests in parallel.
+# As with a scenario, only a failed setup or a missed deadline can be repeated; see row_judge.
 row() {
-	local name=$1 attempt
+	local name=$1 n
 	# shellcheck disable=SC2053	# a pattern is intended
 	[[ $name == ${EVERYDAY_ONLY:-*} ]] || return 0
 	[ -n "$BOOTED" ] || cluster_boots
 	cost_none
-	VERDICT=busy WHY="no time is left, the machine is too busy"
-	for attempt in 1 2 3; do
-		[ "$SECONDS" -lt $((RIG_LIMIT - 160)) ] || break
-		[ $attempt = 1 ] || rerun_announce "$name: $WHY"
-		row_play "$@"
-		diag "$name: ${WHY:-$SEEN}"
-		[ "$VERDICT" = ok ] || scenario_save everyday
-		[ "$VERDICT" = busy ] || break
-	done
-	if [ "$VERDICT" = busy ]; then
-		retry_alone "$name: $WHY"
-		VERDICT=FAIL
-	fi
+	row_play "$@"
+	diag "$name: ${WHY:-$SEEN}"
 	table_row "$name" "$2" "$VERDICT" >> "$RIG_TOP/table"
-	case $VERDICT in
-	ok) ok "$name" ;;
-	FAIL) not_ok "$name" ;;
-	esac
+	if [ "$VERDICT" = ok ]; then
+		ok "$name"
+		return
+	fi
+	scenario_save everyday
+	[ "$VERDICT" != busy ] || ! may_be_repeated "$COST_SINCE" || retry_alone "$name: $WHY"
+	not_ok "$name"
+	for n in $UP; do node_off "$n" || node_power_cut "$n"; done
 }
 row_long() { ! long_or_skip "$1" || row "$@"; }
 
@@ -151,20 +135,21 @@ roles() {
 	done | xargs
 }
 
-# row_judge MAY OWN: pass if the impact was acceptable, however busy the machine was. An excessive
-# impact is inconclusive ("busy") if the machine was late by more than one interval, or if the
-# fault has lasted longer than the daemon promises to tolerate.
+# row_judge MAY OWN: pass if the impact was acceptable, however busy the machine was. The verdict is
+# "busy" if the fault has lasted longer than the daemon promises to tolerate. It is also "busy" if the
+# machine was late by more than one interval, and the fault was not seen or the nodes were slow to agree.
 row_judge() {
 	WHY=$(cost_beyond "$1" "$2" | paste -s -d , | sed 's/,/, /g')
-	[ -n "$SEEN" ] || WHY="the disturbance was not seen"
-	if ! assert_no_split_brain "$COST_SINCE"; then
-		WHY="two sides had quorum"
-	elif [ -z "$WHY" ]; then
+	if ! no_harm_since "$COST_SINCE"; then
+		WHY="there was harm"
+	elif [ -z "$WHY" ] && [ -n "$SEEN" ]; then
 		VERDICT=ok
-	elif [ "$COST_LATE_MS" -gt "$CONF_INTERVAL_MS" ]; then
-		VERDICT=busy WHY="too busy to judge, a process waited $COST_LATE_MS ms for a processor: $WHY"
 	elif [ "$FAULT_OVER_MS" -gt "$CONF_INTERVAL_MS" ]; then
-		VERDICT=busy WHY="too busy to judge, the disturbance lasted $FAULT_OVER_MS ms longer than it should: $WHY"
+		VERDICT=busy WHY="the disturbance lasted $FAULT_OVER_MS ms longer than it should: $WHY"
+	elif [[ -z $WHY || $WHY == "no agreement afterwards" ]]; then
+		: "${WHY:=the disturbance was not seen}"
+		[ "$COST_LATE_MS" -le "$CONF_INTERVAL_MS" ] ||
+			VERDICT=busy WHY="a process waited $COST_LATE_MS ms for a processor: $WHY"
 	fi
 }
 

@@ -173,7 +173,6 @@ for size in ${SIZES:-2 3}; do
 	for kind in ${KINDS:-add conf}; do
 		with_old_release cluster_replace "$kind" "$size" 1
 		systemctl_install
-		starts_record
 		broken=''
 		step upgrades_node_1 upgrade 1
 		if [ "$size" = 2 ]; then

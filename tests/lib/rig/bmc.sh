@@ -73,7 +73,7 @@ bmc_start() {
 		bmc_configure "$at" "$n" "$(bmc_address "$n")" "$RIG_DIR/bmc.sh chassis $n"
 		rig_spawn nsenter -t "$RIG_SWITCH" -n -- ipmi_sim -n -c "$at/lan.conf" -f "$at/commands" -s "$at/state"
 	done
-	for n; do await 90 bmc_answers "$n" || return 1; done
+	for n; do await 90 bmc_answers "$n" || return; done
 }
 
 bmc_answers() {
@@ -87,7 +87,7 @@ bmc_miswire() {
 	local at=$RIG_ST/bmc-spare address
 	address=$(bmc_address "$1")
 	kill "$(in_switch ss -Hulpn "src $address" | sed -n 's/.*pid=\([0-9]*\).*/\1/p')"
-	await 30 bmc_is_gone "$address" || return 1
+	await 30 bmc_is_gone "$address" || return
 	mkdir -p "$at"
 	echo "$2" > "$at/power"
 	cat > "$at/chassis" <<-END

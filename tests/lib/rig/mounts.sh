@@ -1,7 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
 # mounts.sh: query on which node the file system of the second LUN was mounted, and when. The data
-# comes from the mountwatch process in each node (mountwatch.c). Source this file after rig.sh.
+# comes from the mountwatch process in each node (mountwatch.c). Sourced by harm.sh.
+
+# mounts_are_watched: succeed if this rig has a second LUN.
+mounts_are_watched() { [ -e "$RIG_ST/n1/mounts" ]; }
 
 # mounts_list: print the records of all nodes in chronological order, such as "<ns> n1 mounted".
 mounts_list() { sort -n "$RIG_ST"/n[0-9]*/mounts; }

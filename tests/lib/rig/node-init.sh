@@ -47,6 +47,10 @@ mount -t sysfs -o ro sysfs /sys # shows the node's own network namespace
 
 hostname "n$n"
 echo "n$n" > /run/rig-node	# a test may rename the host
+# A resource agent adds to the rig's events with this command.
+# shellcheck disable=SC2016	# expanded by that script
+printf '#!/bin/sh\necho "$(%s) n%s $*" >> %s\n' "$RIG_BIN/mono" "$n" "$RIG_ST/events" > /run/rig-mark
+chmod 755 /run/rig-mark
 ip link set lo up
 : > "$D/fs-ready"
 

@@ -128,7 +128,7 @@ pacemaker_stop() {
 	local n
 	for n; do service_signal pacemakerd "$n" TERM; done
 	for n; do
-		await 180 service_ended pacemakerd "$n" || return 1
+		await 180 service_ended pacemakerd "$n" || return
 		[ "$(service_status pacemakerd "$n")" = 0 ] ||
 			{ diag "n$n: pacemakerd ended with $(service_status pacemakerd "$n")"; return 1; }
 	done

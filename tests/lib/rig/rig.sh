@@ -60,6 +60,9 @@ export LC_ALL=C # in many locales, EPOCHREALTIME has a decimal comma
 # rig_now: print CLOCK_MONOTONIC in nanoseconds. All SINCE arguments are such timestamps.
 rig_now() { "$RIG_BIN/mono"; }
 
+# The status with which "await" fails. No program that the tests run exits with it.
+DEADLINE_PASSED=199
+
 # await SECONDS COMMAND...: run the command every 100 ms until it succeeds, and fail after SECONDS.
 # The limit only ends a test that has failed. To allow for load, choose three times what an idle
 # machine needs at most. A result within the limit therefore does not show that qdiskd has reacted to
@@ -68,7 +71,7 @@ await() {
 	local limit=$((${EPOCHREALTIME/./} + $1 * 1000000))
 	shift
 	while ! "$@"; do
-		[ "${EPOCHREALTIME/./}" -lt "$limit" ] || { diag "deadline passed: $*"; return 1; }
+		[ "${EPOCHREALTIME/./}" -lt "$limit" ] || { diag "deadline passed: $*"; return $DEADLINE_PASSED; }
 		nap 0.1
 	done
 }
@@ -293,7 +296,7 @@ node_create() {
 node_boot() {
 	local n
 	for n; do echo on > "$RIG_ST/n$n/power"; done
-	for n; do await 60 node_on "$n" || return 1; done
+	for n; do await 60 node_on "$n" || return; done
 }
 
 # node_on NODE: succeed if the node has booted. node_off NODE: succeed if it is dead.

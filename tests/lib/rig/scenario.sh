@@ -5,39 +5,41 @@
 
 # shellcheck source=tests/lib/rig/stalls.sh
 . "$(dirname "${BASH_SOURCE[0]}")/stalls.sh"
+# shellcheck source=tests/lib/rig/harm.sh
+. "$(dirname "${BASH_SOURCE[0]}")/harm.sh"
 
 # scenario NAME: run the function NAME in a subshell with "set -e", so that the first failing
-# command fails the scenario. The function finds its start time in $since. Afterward, check that no
-# split brain has been sampled since the previous check.
+# command fails the scenario. The function finds its start time in $since. Afterward, check that the
+# rig has recorded no harm since the previous check; see harm.sh.
 #
-# Scenarios depend on timing. If one fails after the machine or a plain LUN has stalled for more
-# than half an interval, tests/lib/tools/run repeats the script when no other test is running. A failure
-# in the last run is final. A split brain is never retried, because load must not cause one.
+# Every failure is final, except a deadline of "await" that has passed while the machine or a plain
+# LUN stalled for more than half an interval. tests/lib/tools/run then repeats the script once, when
+# no other test is running. Not even that is repeated after harm, or after the reset of a running node.
 #
 # On every failure, print the failing line and save the logs, the samples and the disk image.
 scenario() {
-	local began=$SECONDS verdict stall_ms=${LATE_MS:-0}
+	local began=$SECONDS from=${SCENARIO_CHECKED_UNTIL:-0} status
 	lateness_begin
 	scenario_try "$1"
-	verdict=$?
+	status=$?
 	lateness_end
-	# A stall late in the previous scenario may have cost a node without failing that scenario.
-	[ "$LATE_MS" -le "$stall_ms" ] || stall_ms=$LATE_MS
-	# Print the details first: the runner takes the lines before a failure as its reason.
-	[ $verdict = 0 ] || scenario_save "$1"
-	[ $verdict != 1 ] || retry_if_stalled "$1" "$stall_ms"
-	if [ $verdict = 0 ]; then
+	lun_release
+	SCENARIO_CHECKED_UNTIL=$(rig_now)
+	no_harm_since "$from" || status=1
+	if [ $status = 0 ]; then
 		ok "$1"
 	else
+		# Print the details first: the runner takes the lines before a failure as its reason.
+		scenario_save "$1"
+		[ $status != "$DEADLINE_PASSED" ] || ! no_running_node_was_reset "$from" || retry_if_stalled "$1" "$LATE_MS"
 		not_ok "$1"
 		scenario_reset
 	fi
 	diag "took $((SECONDS - began)) s"
 }
 
-# scenario_try NAME: return 0 if the scenario passed, 1 if it failed, or 2 after a split brain.
+# scenario_try NAME: return the status of the first command of the function that fails.
 scenario_try() {
-	local rc judged
 	mark "scenario $1"
 	(
 		set -eE
@@ -45,20 +47,10 @@ scenario_try() {
 		since=$(rig_now)
 		"$1"
 	)
-	rc=$?
-	lun_release
-	judged=$(rig_now)
-	assert_no_split_brain "${SCENARIO_CHECKED_UNTIL:-0}" || rc=split_brain
-	SCENARIO_CHECKED_UNTIL=$judged
-	case $rc in
-	0) return 0 ;;
-	split_brain) return 2 ;;
-	*) return 1 ;;
-	esac
 }
 
-# set_up COMMAND...: run a step that the scenarios depend on, and end the script if it fails. After a
-# stall, the script is repeated as for a scenario.
+# set_up COMMAND...: run a step that the scenarios depend on, and end the script if it fails. Any failure
+# of that step counts like a scenario's missed deadline.
 set_up() {
 	lateness_begin
 	"$@" || set_up_failed "$*"
@@ -67,7 +59,7 @@ set_up() {
 set_up_failed() {
 	lateness_end
 	scenario_save set_up
-	retry_if_stalled "$1" "$LATE_MS"
+	! may_be_repeated "${SCENARIO_CHECKED_UNTIL:-0}" || retry_if_stalled "$1" "$LATE_MS"
 	echo "Bail out! $1 has failed"
 	exit 99
 }

@@ -36,20 +36,20 @@ corosync_start() {
 		mark "n$n corosync start"
 		service_start corosync "$n" "$RIG_DIR/node-corosync.sh" || return 1
 	done
-	for n; do await 45 node_exec "$n" sh -c 'corosync-cfgtool -s > /dev/null 2>&1' || return 1; done
+	for n; do await 45 node_exec "$n" sh -c 'corosync-cfgtool -s > /dev/null 2>&1' || return; done
 }
 
 # Stop corosync cleanly and wait for it to exit.
 corosync_stop() {
 	local n
 	for n; do service_signal corosync "$n" TERM; done
-	for n; do await 45 service_ended corosync "$n" || return 1; done
+	for n; do await 45 service_ended corosync "$n" || return; done
 }
 
 corosync_kill() {
 	local n
 	for n; do service_signal corosync "$n" KILL; done
-	for n; do await 30 service_ended corosync "$n" || return 1; done
+	for n; do await 30 service_ended corosync "$n" || return; done
 }
 
 # quorumtool NODE: run "corosync-quorumtool -s" on the node. It exits with 2 without quorum.
@@ -75,7 +75,7 @@ qdiskd_stop() {
 	local n
 	for n; do service_signal qdiskd "$n" TERM; done
 	for n; do
-		await 30 service_ended qdiskd "$n" || return 1
+		await 30 service_ended qdiskd "$n" || return
 		[ "$(service_status qdiskd "$n")" = 0 ] || { diag "n$n: qdiskd ended with $(service_status qdiskd "$n")"; return 1; }
 	done
 }
@@ -83,7 +83,7 @@ qdiskd_stop() {
 qdiskd_kill() {
 	local n
 	for n; do service_signal qdiskd "$n" KILL; done
-	for n; do await 30 service_ended qdiskd "$n" || return 1; done
+	for n; do await 30 service_ended qdiskd "$n" || return; done
 }
 qdiskd_freeze() { service_signal qdiskd "$1" STOP; }
 # Ignore errors, because qdiskd may reboot its node before kill(1) returns.

@@ -35,8 +35,8 @@ lateness_end() {
 	rm -f "$LATE_FILE"
 }
 
-# retry_if_stalled NAME STALL_MS: the test NAME has failed. Call retry_alone if the stall has lasted for
-# more than half an interval of qdiskd.
-retry_if_stalled() {
-	[ "$2" -le $((${CONF_INTERVAL_MS:-100} / 2)) ] || retry_alone "$1: the machine stood still for $2 ms"
-}
+# is_stall MS: succeed if this is more than half an interval of qdiskd.
+is_stall() { [ "$1" -gt $((${CONF_INTERVAL_MS:-100} / 2)) ]; }
+
+# retry_if_stalled NAME STALL_MS: call retry_alone for the test NAME, if there was a stall during that test.
+retry_if_stalled() { ! is_stall "$2" || retry_alone "$1: the machine stood still for $2 ms"; }

@@ -34,9 +34,9 @@ long_or_skip() {
 	return 1
 }
 
-# retry_alone REASON...: a test has failed, possibly because the machine was busy. If tests/lib/tools/run
-# will run this script again alone, end it. Otherwise return: the caller must report the failure.
-# The caller must have printed what failed and saved its logs.
+# retry_alone REASON...: a setup has failed or a deadline has passed, during a measured stall and without
+# any harm. If tests/lib/tools/run will run this script again alone, end it. Otherwise return: the
+# caller must report the failure. The caller must have printed what failed and saved its logs.
 retry_alone() {
 	if [ -n "${TESTS_MAY_RETRY:-}" ] && [ "$tap_failed" = 0 ]; then
 		echo "Bail out! $*"
@@ -45,9 +45,10 @@ retry_alone() {
 	diag "$*"
 }
 
-# rerun_announce REASON...: the script itself is about to repeat a failed test. The runner counts
-# that, and prints the diagnostics since the last test.
-rerun_announce() { diag "rerun: $*"; }
+# rerun_announce REASON...: like retry_alone, for a script that repeats a single test by itself, once.
+# Fails if the runner allows no rerun. Otherwise the runner counts it, and prints the diagnostics since
+# the last test.
+rerun_announce() { [ -n "${TESTS_MAY_RETRY:-}" ] && diag "rerun: $*"; }
 
 # diag TEXT...: print a TAP diagnostic line.
 diag() { echo "# $*"; }

@@ -160,21 +160,25 @@ compared() {
 	"$RIG_BUILD/model" --compare "$1" "$(record_of "$1")"
 }
 
-# judge FILE NAME: compare up to three times, and print "ok", "not_ok" or "busy" followed by NAME. A
-# wrong model disagrees every time, whereas a busy machine causes only occasional mismatches.
+# attempt FILE NAME: compare once, and set LATE_MS to the longest stall meanwhile.
+attempt() {
+	lateness_begin
+	compared "$1" && { lateness_end; return; }
+	lateness_end
+	scenario_save "$2"
+	diag "this machine stood still for $LATE_MS ms"
+	return 1
+}
+
+# judge FILE NAME: print "ok" or "not_ok", followed by NAME. A stall makes corosync miss the model's
+# deadlines, so only that comparison is repeated. These nodes have no service and no fence device.
 judge() {
-	local verdict attempt
-	for attempt in 1 2 3; do
-		[ $attempt = 1 ] || rerun_announce "$2: the comparison has failed"
-		lateness_begin
-		if compared "$1"; then verdict=ok; else verdict=not_ok; fi
-		lateness_end
-		[ $verdict != ok ] || break
-		scenario_save "$2"
-		diag "this machine stood still for $LATE_MS ms"
-		[ "$LATE_MS" -lt $TOO_LATE_MS ] || verdict=busy
-	done
-	echo "$verdict $2"
+	if attempt "$@" ||
+		{ [ "$LATE_MS" -ge $TOO_LATE_MS ] && rerun_announce "$2: the times differ after a stall" && attempt "$@"; }; then
+		echo "ok $2"
+	else
+		echo "not_ok $2"
+	fi
 }
 
 # record FILE: merge the steps and the events of all nodes into one chronological record.
@@ -229,21 +233,13 @@ for i in "${!lanes[@]}"; do
 	lane "${lanes[i]}" "${of_lane[@]}" > "$RIG_TOP/lane.$i" 2>&1 &
 done
 wait
-# Report the inconclusive comparisons last, so that their rerun cannot discard another's failure.
-busy=() details='' busy_details=''
 while read -r verdict name; do
 	case $verdict in
-	ok | not_ok) printf %s "$details"; details=''; "$verdict" "$name" ;;
-	busy) busy+=("$name") busy_details+=$details details='' ;;
-	'#') details+="# $name"$'\n' ;;
-	*) details+="# $verdict $name"$'\n' ;;
+	ok | not_ok) "$verdict" "$name" ;;
+	'#') diag "$name" ;;
+	*) diag "$verdict $name" ;;
 	esac
 done < <(cat "$RIG_TOP"/lane.?)
-printf %s "$details$busy_details"
-for name in "${busy[@]}"; do
-	retry_alone "$name: the times differ, and the machine was busy"
-	not_ok "$name"
-done
 lost=$MODEL_DIR/04_vote_expires_while_the_token_is_lost.txt
 if [ -n "${MODEL_ONLY:-}" ]; then
 	: # the required record may not exist

@@ -269,7 +269,6 @@ scenario_reset() { :; }
 
 cluster_prepare() {
 	cluster_replace "$kind" "$1" 1
-	starts_record
 	pacemaker_is_idle
 }
 

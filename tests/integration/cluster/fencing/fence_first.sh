@@ -133,7 +133,6 @@ scenario_reset() { :; }
 run() {
 	cluster_replace "$kind" "$1" 2
 	[ "$1" = 2 ] || property_set no-quorum-policy freeze
-	starts_record
 	pacemaker_is_idle
 	scenario "$2"
 }

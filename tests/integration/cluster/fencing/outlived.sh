@@ -118,10 +118,13 @@ overlap_is_measured() {
 
 scenario_reset() { :; }
 
+# Under "stop", the vote cannot wait for the fencing. A wrong plug then lets the service start while the
+# old node still stops it, as without a quorum disk; see "stop-policy" in tests/sim/exceptions.txt.
 cluster_prepare() {
+	HARM_EXPECTED=
+	[ "$2" != stop ] || HARM_EXPECTED=service
 	cluster_replace "$kind" "$1" 2
 	property_set no-quorum-policy "$2"
-	starts_record
 	stop_is_slow
 	pacemaker_is_idle
 }

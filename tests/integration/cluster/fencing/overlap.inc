@@ -6,15 +6,6 @@
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "${BASH_SOURCE[0]}")/healthy.inc"
 
-# starts_record: from now on, each start of the web server is one of the rig's events.
-starts_record() {
-	local n
-	for n in $(all_nodes); do
-		node_exec "$n" sed -i "/^case /i [ \"\$1\" != start ] || echo \"\$($RIG_BIN/mono) n$n web start\" >> $RIG_ST/events" \
-			/usr/lib/ocf/resource.d/rig/web
-	done
-}
-
 # event_time TEXT: print the time of the first event in this scenario that begins with the text.
 event_time() {
 	sort -n "$RIG_ST/events" | awk -v since="$since" -v text="$1" \

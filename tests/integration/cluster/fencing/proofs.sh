@@ -59,7 +59,6 @@ scenario_reset() { :; }
 
 cluster_prepare() {
 	cluster_replace "$kind" "$1" 2
-	starts_record
 	pacemaker_is_idle
 	set_up await 90 proves_off 1 2
 }

@@ -7,8 +7,6 @@
 . "$(dirname "$0")/../cluster.sh"
 # shellcheck source=tests/lib/rig/pacemaker.sh
 . "$RIG_DIR/pacemaker.sh"
-# shellcheck source=tests/lib/rig/mounts.sh
-. "$RIG_DIR/mounts.sh"
 # shellcheck source=tests/integration/cluster/page.inc
 . "$(dirname "$0")/../page.inc"
 pacemaker_needed mkfs.ext4 pg_ctlcluster

@@ -128,7 +128,7 @@ file_system_is_consistent_after_all_failovers() {
 
 # shellcheck disable=SC2119	# settings of the rig, none here
 failover_boot
-scenario mounted_on_both_is_noticed
+HARM_EXPECTED=mounts scenario mounted_on_both_is_noticed
 client_start
 scenario page_is_served_by_pcmk_1
 scenario pcmk_1_loses_its_power
