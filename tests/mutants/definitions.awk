@@ -35,13 +35,10 @@ function change(file, old, new,	text, at) {
 	return ""
 }
 
-# Apply the mutants in the field "With", and then this one. Return an error message, or "".
-function apply(name,	others, count, i, error) {
-	if (!changes[name] && with[name] == "")
+# Apply all changes of the mutant. Return an error message, or "".
+function apply(name,	i, error) {
+	if (!changes[name])
 		return name " is not defined, or changes nothing"
-	count = split(with[name], others, " ")
-	for (i = 1; i <= count && error == ""; i++)
-		error = apply(others[i])
 	for (i = 1; i <= changes[name] && error == ""; i++)
 		error = change(path[name, i], before[name, i], after[name, i])
 	return error
@@ -62,7 +59,6 @@ name == "" { next }
 /^@@ / { part = ++changes[name]; path[name, part] = $2; next }
 part && /^[ -]/ { before[name, part] = before[name, part] "\n" substr($0, 2) }
 part && /^[ +]/ { after[name, part] = after[name, part] "\n" substr($0, 2) }
-!part && /^With: / { with[name] = substr($0, 7) }
 !part && /^(Breaks|Seeds|Scenario|Test|Lockstep): / {
 	field(name, substr($1, 1, length($1) - 1), substr($0, length($1) + 2))
 }
