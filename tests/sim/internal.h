@@ -597,10 +597,13 @@ uint32_t sim_stage_log_count(const struct sim_world *w, enum qd_logmsg_id id, ui
 /* Return when the message was first logged since the given time, or 0 if it was not. */
 uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uint32_t by,
 			    uint64_t since);
-/* Set the node's score to 0 and make it act on that in its next cycle. */
+/* Return true if these machines are quorate, and none has reported a loss of quorum since the scenario
+ * proper began; see sim_trace.origin. */
+bool sim_stage_kept_quorum(const struct sim_world *w, sim_set machines);
 /* Make `master` evict the running node `victim` without cause, and hide all eviction notices from
  * the victim, so that it keeps writing heartbeats. Returns the evicted incarnation. */
 uint64_t sim_stage_evict_unseen(struct sim_world *w, uint32_t master, uint32_t victim);
+/* Set the node's score to 0 and make it act on that in its next cycle. */
 void sim_stage_drop_score(struct sim_node *n);
 /* Return true if any peer considers this node to be up. */
 bool sim_stage_up(const struct sim_world *w, uint32_t id);
@@ -643,12 +646,14 @@ void sim_scenario_add(struct sim_scenario *scenario);
 
 /* Fail the scenario if the condition is false or the checker has found a violation. This can also
  * be used in functions that the scenario calls. */
-#define EXPECT(condition, words)                                                      \
-	do {                                                                          \
-		if (w->check.failed || !(condition))                                  \
-			sim_scenario_fail(w->check.failed ? w->check.text : (words)); \
+#define EXPECT(condition, words)                        \
+	do {                                            \
+		if (w->check.failed || !(condition))    \
+			sim_expectation_fail(w, words); \
 	} while (0)
 void sim_scenario_fail(const char *reason) __attribute__((noreturn));
+/* Fail the scenario with the checker's violation, or else with these words. */
+void sim_expectation_fail(const struct sim_world *w, const char *words) __attribute__((noreturn));
 
 /* Fail the scenario unless the checker has reported this property. Any other violation fails it. */
 void sim_expect_violation(struct sim_world *w, const char *name);

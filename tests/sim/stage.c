@@ -154,6 +154,15 @@ uint64_t sim_stage_log_time(const struct sim_world *w, enum qd_logmsg_id id, uin
 	return 0;
 }
 
+bool sim_stage_kept_quorum(const struct sim_world *w, sim_set machines)
+{
+	for (uint32_t i = 0; i < w->setup.nodes; i++) {
+		if (machines >> i & 1 && w->node[i].inquorate_at > w->trace.origin)
+			return false;
+	}
+	return sim_all_quorate(w, machines);
+}
+
 bool sim_stage_up(const struct sim_world *w, uint32_t id)
 {
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {

@@ -96,6 +96,11 @@ void sim_scenario_fail(const char *reason)
 	longjmp(scenario_end, 1);
 }
 
+void sim_expectation_fail(const struct sim_world *w, const char *words)
+{
+	sim_scenario_fail(w->check.failed ? w->check.text : words);
+}
+
 void sim_expect_violation(struct sim_world *w, const char *name)
 {
 	if (!w->check.failed)

@@ -31,6 +31,8 @@ static void report_view(struct sim_world *w, struct sim_node *n, bool quorate)
 			      quorate ? "corosync: quorate, with %llx"
 				      : "corosync: NOT quorate, with %llx",
 			      co->members, 0, 0);
+	if (!quorate)
+		n->inquorate_at = w->now;
 	co->reported_quorate = quorate;
 	co->reported_view = co->members;
 	co->reported_by_nodes = (uint32_t)__builtin_popcountll(co->members) >= co->quorum;

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios for faults of a machine or its daemon. Most are traced, and are explained in their
- * files in tests/sim/traces. */
+/* Scenarios for single faults of a machine or its daemon. They use no randomness. */
 #include "../sim.h"
 
 SCENARIO(pause_past_eviction)
@@ -20,7 +19,8 @@ SCENARIO(pause_past_eviction)
 	EXPECT(sim_stage_until(w, 60, sim_stage_settled), "it does not come back");
 }
 
-TRACED_SCENARIO(pause_too_short_to_matter)
+/* The master's daemon is stopped for less than heartbeat_timeout and device_timeout. */
+SCENARIO(pause_too_short_to_matter)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_pause(w, &w->node[0]);
@@ -29,6 +29,9 @@ TRACED_SCENARIO(pause_too_short_to_matter)
 	sim_stage_pass(w, 5000);
 	EXPECT(sim_goal_settled(w), "a short pause has cost something");
 	EXPECT(sim_master(w) == &w->node[0], "it has cost the mastership");
+	EXPECT(sim_stage_kept_quorum(w, 7), "a node has lost quorum");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID, 0, 0, w->trace.origin) == 0,
+	       "there is an election");
 }
 
 static void score_set(struct sim_world *w, struct sim_node *n, uint32_t score)
@@ -37,7 +40,8 @@ static void score_set(struct sim_world *w, struct sim_node *n, uint32_t score)
 	n->score = score;
 }
 
-TRACED_SCENARIO(heuristics_flap)
+/* The master's score drops twice. Only the second drop lasts long enough to count. */
+SCENARIO(heuristics_flap)
 {
 	struct sim_setup s = sim_traced_default_times(3);
 
@@ -50,20 +54,31 @@ TRACED_SCENARIO(heuristics_flap)
 		sim_stage_pass(w, 12000);
 	}
 	EXPECT(sim_goal_settled(w), "the cluster does not come together");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_SCORE_INSUFFICIENT, 1, 0, w->trace.origin) == 1,
+	       "node 1 does not step down exactly once");
+	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
+	EXPECT(sim_stage_kept_quorum(w, 7), "a node has lost quorum");
 }
 
-TRACED_SCENARIO(score_too_low_reboots)
+/* An unfit node resets itself only after a master with a sufficient score has kept running. */
+SCENARIO(score_too_low_reboots)
 {
 	struct sim_setup s = sim_traced_default_times(3);
 
 	s.heuristics = s.reboot = true;
 	sim_traced_begin(w, s);
 	score_set(w, &w->node[1], 3);
-	sim_stage_pass(w, 40000);
+	sim_stage_pass(w, 15000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_SCORE_INSUFFICIENT, 2, 0, w->trace.origin) == 1,
+	       "its score does not count");
+	EXPECT(w->node[1].on, "it reboots at once");
+	sim_stage_pass(w, 25000);
 	EXPECT(!w->node[1].on, "it does not reboot");
+	EXPECT(sim_stage_kept_quorum(w, 5), "a node has lost quorum");
 }
 
-TRACED_SCENARIO(restart_within_one_interval)
+/* The peers notice even the quickest restart, because the new daemon has another incarnation. */
+SCENARIO(restart_within_one_interval)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_kill(w, &w->node[2]);
@@ -72,9 +87,13 @@ TRACED_SCENARIO(restart_within_one_interval)
 	sim_stage_pass(w, 1000);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "it does not come back");
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, 0) == 0, "somebody is evicted");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_NODE_DOWN, 1, 3, w->trace.origin) == 1,
+	       "the restart goes unnoticed");
+	EXPECT(sim_stage_kept_quorum(w, 7), "a node has lost quorum");
 }
 
-TRACED_SCENARIO(fencing_fails_and_is_tried_again)
+/* The master repeats a failed fencing after one second, and then after two seconds. */
+SCENARIO(fencing_fails_and_is_tried_again)
 {
 	struct sim_setup s = sim_traced_setup(3);
 
@@ -88,9 +107,14 @@ TRACED_SCENARIO(fencing_fails_and_is_tried_again)
 	w->setup.fence_ok_per_mille = 1000;
 	sim_stage_pass(w, 40000);
 	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 1, 3, 0) == 1, "it is not tried again");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_FAILED, 1, 3, w->trace.origin) == 2,
+	       "the attempts do not back off");
+	EXPECT(sim_stage_kept_quorum(w, 3), "a node has lost quorum");
 }
 
-TRACED_SCENARIO(frozen_node_and_its_watchdog)
+/* The master's whole machine is paused. Its watchdog resets it, and node 2 takes over. The
+ * eviction applies only to the old incarnation, so node 1 can rejoin. */
+SCENARIO(frozen_node_and_its_watchdog)
 {
 	struct sim_setup s = sim_traced_default_times(3);
 
@@ -100,6 +124,10 @@ TRACED_SCENARIO(frozen_node_and_its_watchdog)
 	sim_freeze(w, &w->node[0]);
 	sim_stage_pass(w, 20000);
 	EXPECT(sim_stage_until(w, 80, sim_stage_settled), "it does not come back");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 2, 1, w->trace.origin) == 1,
+	       "node 1 is not fenced once");
+	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
+	EXPECT(sim_stage_kept_quorum(w, 6), "a node has lost quorum");
 }
 
 SCENARIO(all_stop_one_by_one)

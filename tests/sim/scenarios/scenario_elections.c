@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Scenarios for elections and quorum. Most are traced, and are explained in their files in
- * tests/sim/traces. */
+/* Scenarios for elections and quorum. They use no randomness. The traced ones are explained in
+ * their files in tests/sim/traces. */
 #include "../sim.h"
 
 TRACED_SCENARIO(start)
@@ -18,7 +18,8 @@ TRACED_SCENARIO(master_dies)
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
 }
 
-TRACED_SCENARIO(clean_hand_over)
+/* The master's daemon stops and names node 2 as its successor, so no election is needed. */
+SCENARIO(clean_hand_over)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_stop(w, &w->node[0]);
@@ -26,9 +27,16 @@ TRACED_SCENARIO(clean_hand_over)
 	sim_corosync_stop(w, &w->node[0], /* clean */ true);
 	sim_stage_pass(w, 6000);
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_BID, 0, 0, w->trace.origin) == 0,
+	       "there is an election");
+	EXPECT(sim_stage_kept_quorum(w, 6), "a node has lost quorum");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, w->trace.origin) == 0,
+	       "a node is evicted");
 }
 
-TRACED_SCENARIO(successor_dies_during_the_hand_over)
+/* The named successor dies before it takes over, so node 3 must be elected. Node 1 is still a
+ * member, but has no qdiskd to cast the vote. */
+SCENARIO(successor_dies_during_the_hand_over)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_daemon_stop(w, &w->node[0]);
@@ -36,31 +44,48 @@ TRACED_SCENARIO(successor_dies_during_the_hand_over)
 	sim_power_off(w, &w->node[1], "dies");
 	sim_stage_pass(w, 40000);
 	EXPECT(sim_master(w) == &w->node[2], "node 3 is not master");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 3, 2, w->trace.origin) == 1,
+	       "node 2 is not fenced");
+	EXPECT(sim_all_quorate(w, 4) && !sim_all_quorate(w, 1),
+	       "node 3 is not the only quorate node");
 }
 
-static void split(struct sim_world *w, uint32_t nodes, const char *groups)
+/* Only the winners may be quorate during the split. All nodes keep writing heartbeats. */
+static void split(struct sim_world *w, uint32_t nodes, const char *groups, sim_set winners)
 {
 	sim_traced_begin(w, sim_traced_setup(nodes));
 	sim_stage_networks(w, groups);
 	sim_stage_pass(w, 50000);
+	for (uint32_t i = 0; i < nodes; i++)
+		EXPECT(winners >> i & 1 || !sim_all_quorate(w, 1u << i), "a loser is quorate");
 	sim_stage_networks(w, "aaaa");
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
+	EXPECT(sim_stage_kept_quorum(w, winners), "a winner has lost quorum");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, w->trace.origin) == 0,
+	       "a node is evicted");
 }
 
 TRACED_SCENARIO(split_master_alone)
 {
-	split(w, 3, "abb");
-}
-TRACED_SCENARIO(split_master_in_majority)
-{
-	split(w, 3, "aab");
-}
-TRACED_SCENARIO(split_equal_sides)
-{
-	split(w, 4, "abba");
+	split(w, 3, "abb", 6);
 }
 
-TRACED_SCENARIO(sole_survivor)
+/* The master is in the larger partition, so it keeps its role. */
+SCENARIO(split_master_in_majority)
+{
+	split(w, 3, "aab", 3);
+	EXPECT(sim_master(w) == &w->node[0], "node 1 is not master");
+}
+
+/* Neither half has a quorum of node votes, so the master's half gets the vote. */
+SCENARIO(split_equal_sides)
+{
+	split(w, 4, "abba", 9);
+	EXPECT(sim_master(w) == &w->node[0], "node 1 is not master");
+}
+
+/* Three of four nodes die one after the other, each while it is the master. */
+SCENARIO(sole_survivor)
 {
 	sim_traced_begin(w, sim_traced_setup(4));
 	for (uint32_t i = 0; i < 3; i++) {
@@ -68,9 +93,14 @@ TRACED_SCENARIO(sole_survivor)
 		sim_stage_pass(w, 50000);
 	}
 	EXPECT(sim_master(w) == &w->node[3], "the sole survivor is not master");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_FENCE_OK, 0, 0, w->trace.origin) == 3,
+	       "the dead nodes are not fenced once each");
+	EXPECT(sim_stage_kept_quorum(w, 8), "a node has lost quorum");
 }
 
-TRACED_SCENARIO(membership_change_during_an_election)
+/* With a short token, the new membership forms before the election ends. Corosync's sync phase
+ * waits for the vote, so its clients see no loss of quorum. */
+SCENARIO(membership_change_during_an_election)
 {
 	struct sim_setup s = sim_traced_setup(4);
 
@@ -80,39 +110,56 @@ TRACED_SCENARIO(membership_change_during_an_election)
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_pass(w, 30000);
 	EXPECT(sim_master(w) == &w->node[1], "node 2 is not master");
+	EXPECT(sim_stage_kept_quorum(w, 14), "a node has lost quorum");
 }
 
-TRACED_SCENARIO(one_way_cut)
+/* Corosync isolates a node that hears the others but is not heard. That node keeps writing
+ * heartbeats. */
+SCENARIO(one_way_cut)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_trace_add(w, 3, "hears the others and is not heard, for 100 intervals", 0, 0, 0);
 	w->node[2].isolated_until = w->now + sim_cycles(w, 100);
 	sim_totem_change(w, /* clean */ false);
 	sim_stage_pass(w, 100000);
+	EXPECT(!sim_all_quorate(w, 4) && !w->node[2].co.cast, "node 3 keeps the vote");
 	sim_trace_add(w, 3, "is heard again", 0, 0, 0);
 	sim_totem_change(w, /* clean */ false);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
+	EXPECT(sim_stage_kept_quorum(w, 3), "a node has lost quorum");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, w->trace.origin) == 0,
+	       "a node is evicted");
 }
 
-TRACED_SCENARIO(corosync_dies)
+/* A node without corosync keeps writing heartbeats, and votes again when corosync is back. */
+SCENARIO(corosync_dies)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_corosync_stop(w, &w->node[1], /* clean */ false);
 	sim_stage_pass(w, 50000);
 	sim_corosync_start(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
+	EXPECT(sim_stage_kept_quorum(w, 5), "a node has lost quorum");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, w->trace.origin) == 0,
+	       "a node is evicted");
 }
 
-TRACED_SCENARIO(corosync_hangs)
+/* A stalled corosync could still count the vote when it resumes, so its qdiskd kills it. */
+SCENARIO(corosync_hangs)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_corosync_freeze(w, &w->node[1]);
 	sim_stage_pass(w, 50000);
+	EXPECT(!w->node[1].co.up, "the stalled corosync is not killed");
 	sim_corosync_resume(w, &w->node[1]);
 	EXPECT(sim_stage_until(w, 30, sim_stage_settled), "the cluster does not come together");
+	EXPECT(sim_stage_kept_quorum(w, 5), "a node has lost quorum");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_EVICTION, 0, 0, w->trace.origin) == 0,
+	       "a node is evicted");
 }
 
-TRACED_SCENARIO(master_wins_with_two_nodes)
+/* With master_wins, only the master votes, so a split of a pair does not depend on fencing. */
+SCENARIO(master_wins_with_two_nodes)
 {
 	sim_traced_empty(w, sim_traced_setup(2));
 	for (uint32_t i = 0; i < 2; i++)
@@ -126,6 +173,8 @@ TRACED_SCENARIO(master_wins_with_two_nodes)
 	sim_stage_pass(w, 50000);
 	EXPECT(sim_all_quorate(w, 1), "the master is not quorate");
 	EXPECT(!sim_all_quorate(w, 2), "both sides are quorate");
+	EXPECT(sim_stage_kept_quorum(w, 1), "a node has lost quorum");
+	EXPECT(!w->node[1].co.cast, "node 2 votes");
 }
 
 /* Write a block as an earlier incarnation of the node would have left it. */
@@ -166,7 +215,9 @@ SCENARIO(cold_start_with_stale_blocks)
 	EXPECT(sim_stage_until(w, 40, sim_stage_settled), "the cluster does not come together");
 }
 
-TRACED_SCENARIO(voting_mark_waited_for)
+/* Node 1 boots alone. The daemon that has left the mark may have died while its corosync is
+ * still quorate in another partition. */
+SCENARIO(voting_mark_waited_for)
 {
 	sim_traced_empty(w, sim_traced_setup(2));
 	sim_trace_add(w, 0, "the slot of node 2 has a voting mark for the view {2}", 0, 0, 0);
@@ -176,9 +227,11 @@ TRACED_SCENARIO(voting_mark_waited_for)
 	EXPECT(w->now >= 1000 * qd_vote_expiry_wait_ms(&w->node[0].d.params),
 	       "it does not wait for vote_expiry_wait");
 	sim_stage_pass(w, 3000);
+	EXPECT(sim_all_quorate(w, 1), "node 1 is not quorate");
 }
 
-TRACED_SCENARIO(two_masters)
+/* The protocol itself never makes a second master, but it recovers from one. */
+SCENARIO(two_masters)
 {
 	sim_traced_begin(w, sim_traced_setup(3));
 	sim_trace_add(w, 2, "is forced into the master role by the scenario", 0, 0, 0);
@@ -188,4 +241,7 @@ TRACED_SCENARIO(two_masters)
 	       "the cluster does not come together");
 	sim_stage_pass(w, 5000);
 	EXPECT(sim_master(w) == &w->node[0], "the higher id has not given way");
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_ABDICATE, 2, 0, w->trace.origin) == 1,
+	       "node 2 does not report the conflict");
+	EXPECT(sim_stage_kept_quorum(w, 7), "a node has lost quorum");
 }
