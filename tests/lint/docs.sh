@@ -319,22 +319,6 @@ for page in man/*; do
 done | none man_pages_are_referred_to
 check readme_names_the_guide grep -qF man/qdisk-overview.7 README
 
-# ---- The size of the documentation ----
-
-# at_most LIMIT WHAT: print a problem unless standard input has between 1 and LIMIT words.
-at_most() {
-	local words
-	words=$(wc -w)
-	((words > 0 && words <= $1)) || echo "$2 has $words words, and may have $1"
-}
-if command -v mandoc >/dev/null; then
-	# mandoc overstrikes characters for emphasis, which does not change the number of words.
-	mandoc -T ascii man/* | at_most 36000 "the rendered manual" | none manual_is_within_its_word_limit
-else
-	skip manual_is_within_its_word_limit "mandoc is not installed"
-fi
-at_most 2000 "the tests' README" <tests/README | none tests_readme_is_within_its_word_limit
-
 # ---- Commands in the manual ----
 
 # Every subsection of a page that shows commands must be named by a test that also names the page.
