@@ -231,7 +231,8 @@ void qd_guard_set_diskless_start(struct qd_guard *guard);
  * The caller must store the value after every step, before it carries out the actions, in a place that
  * outlives the daemon but not a reboot.
  */
-uint64_t qd_guard_memory(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] uint64_t qd_guard_memory(const struct qd_guard *guard,
+				       const struct qd_params *params);
 
 /**
  * Pass on the last qd_guard_memory() of the previous daemon since the boot, or 0 if there was none.
@@ -257,7 +258,7 @@ void qd_guard_observe_pause(struct qd_guard *guard, const struct qd_params *para
 			    uint64_t since_ms, uint64_t now_ms);
 
 /** Return how long a node has to renew its mark after a pause that has outlasted vote_lifetime. */
-static inline uint64_t qd_guard_respite_ms(const struct qd_params *params)
+[[nodiscard]] static inline uint64_t qd_guard_respite_ms(const struct qd_params *params)
 {
 	return params->device_timeout_ms / 2;
 }
@@ -266,8 +267,8 @@ static inline uint64_t qd_guard_respite_ms(const struct qd_params *params)
  * Return true if the next read must cover all slots on the disk. Otherwise the slots of the
  * configured nodes are enough, which is the case for as long as the membership has a grant.
  */
-bool qd_guard_needs_all_slots(const struct qd_guard *guard, const struct qd_params *params,
-			      uint64_t now_ms);
+[[nodiscard]] bool qd_guard_needs_all_slots(const struct qd_guard *guard,
+					    const struct qd_params *params, uint64_t now_ms);
 
 /**
  * Name the peers whose marks the following reads must not find expired. Such a mark ends only with a new
@@ -333,7 +334,8 @@ void qd_guard_allow_outage_mode(struct qd_guard *guard, bool allowed);
  * @param asking  the members that ask for it
  * @return the nodes to which the consent may be sent, in the current membership only
  */
-qd_mask qd_guard_consent(struct qd_guard *guard, const struct qd_params *params, qd_mask asking);
+[[nodiscard]] qd_mask qd_guard_consent(struct qd_guard *guard, const struct qd_params *params,
+				       qd_mask asking);
 
 /**
  * Complete a block that is about to be written to this node's slot.
@@ -379,40 +381,47 @@ enum qd_guard_verdict {
  * A cast that is not allowed becomes a withdrawal. A withdrawal may be dropped, in which case the
  * caller must repeat it in a later step. The guard may also withdraw the vote unasked.
  */
-enum qd_guard_verdict qd_guard_decide(struct qd_guard *guard, const struct qd_params *params,
-				      const struct qd_guard_request *request, uint64_t now_ms);
+[[nodiscard]] enum qd_guard_verdict qd_guard_decide(struct qd_guard *guard,
+						    const struct qd_params *params,
+						    const struct qd_guard_request *request,
+						    uint64_t now_ms);
 
 /**
  * Check whether corosync could keep counting the vote if the daemon exited now. Nothing would be
  * left to withdraw that vote, so in this case the caller must kill corosync before it exits.
  */
-bool qd_guard_vote_outlives_daemon(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_vote_outlives_daemon(const struct qd_guard *guard,
+						 const struct qd_params *params);
 
 /* ---- Queries ---- */
 
 /** Return true if corosync is known or must be assumed to count a vote that this node has cast. */
-static inline bool qd_guard_voting(const struct qd_guard *guard)
+[[nodiscard]] static inline bool qd_guard_voting(const struct qd_guard *guard)
 {
 	return guard->slot.inherited && guard->counted.any;
 }
 
 /** Return true if the current membership has a grant. */
-static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_ms)
+[[nodiscard]] static inline bool qd_guard_granted(const struct qd_guard *guard, uint64_t now_ms)
 {
 	return guard->grant.given && now_ms < guard->grant.until_ms;
 }
 
 /** Return true if this node is ready for outage mode, so that its peers expect it to use that. */
-bool qd_guard_outage_ready(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_outage_ready(const struct qd_guard *guard,
+					 const struct qd_params *params);
 
 /** Return true if this node is not ready, and may ask the current membership for its consent. */
-bool qd_guard_needs_consent(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_needs_consent(const struct qd_guard *guard,
+					  const struct qd_params *params);
 
 /** Return the peers whose slots are doubted, and which would therefore bar a minority from the vote. */
-qd_mask qd_guard_doubted(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] qd_mask qd_guard_doubted(const struct qd_guard *guard,
+				       const struct qd_params *params);
 
 /** Return true if outage mode allows a cast in the current membership, with or without the disk. */
-bool qd_guard_outage_grant(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_outage_grant(const struct qd_guard *guard,
+					 const struct qd_params *params);
 
 /**
  * Return true if no other node could take the vote over, so that a stall or a pause is no reason to
@@ -420,30 +429,32 @@ bool qd_guard_outage_grant(const struct qd_guard *guard, const struct qd_params 
  * for a ready node of a larger cluster whose vote counts only in majorities. It never holds with a
  * watchdog, or if params->keeps_vote_deadline is set.
  */
-bool qd_guard_unrivaled(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_unrivaled(const struct qd_guard *guard, const struct qd_params *params);
 
 /**
  * Get the nodes outside the membership that may be voting in outage mode. No cast passes while there
  * is one. The set is empty while the daemon is not connected to corosync.
  */
-qd_mask qd_guard_outage_blockers(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] qd_mask qd_guard_outage_blockers(const struct qd_guard *guard,
+					       const struct qd_params *params);
 
 /**
  * Return true if the last read found a mark of this peer that prevents a grant for the current
  * membership. The result is false for a member.
  */
-bool qd_guard_mark_conflicts(const struct qd_guard *guard, const struct qd_params *params,
-			     uint32_t id);
+[[nodiscard]] bool qd_guard_mark_conflicts(const struct qd_guard *guard,
+					   const struct qd_params *params, uint32_t id);
 
 /** Return the nodes, whether configured or not, for which qd_guard_mark_conflicts() is true. */
-qd_mask qd_guard_conflicting_nodes(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] qd_mask qd_guard_conflicting_nodes(const struct qd_guard *guard,
+						 const struct qd_params *params);
 
 /**
  * Return the time at which the peer's mark expires, unless its slot changes or the mark is kept. For an
  * unreadable slot, this is the time by which any mark that it may hide has expired.
  */
-uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *guard, const struct qd_params *params,
-				 uint32_t id);
+[[nodiscard]] uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *guard,
+					       const struct qd_params *params, uint32_t id);
 
 /**
  * Get vote_expiry_wait: how long after a node's last heartbeat its corosync may still count the
@@ -452,8 +463,8 @@ uint64_t qd_guard_mark_expiry_ms(const struct qd_guard *guard, const struct qd_p
  * @param id  the peer, or 0 for the longest wait of all configured nodes
  * @return the time in milliseconds, without any survivor lease
  */
-uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *guard, const struct qd_params *params,
-				 uint32_t id);
+[[nodiscard]] uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *guard,
+					       const struct qd_params *params, uint32_t id);
 
 /**
  * Check for a quorum mismatch: the nodes outside this partition use a quorum so small that they
@@ -461,7 +472,8 @@ uint64_t qd_guard_expiry_wait_ms(const struct qd_guard *guard, const struct qd_p
  *
  * @return a peer that advertises such a quorum, or 0 if there is none
  */
-uint32_t qd_guard_quorum_mismatch(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] uint32_t qd_guard_quorum_mismatch(const struct qd_guard *guard,
+						const struct qd_params *params);
 
 /**
  * Check whether this partition needs the votes of members whose corosync has recently restarted,
@@ -469,31 +481,36 @@ uint32_t qd_guard_quorum_mismatch(const struct qd_guard *guard, const struct qd_
  *
  * @return a peer outside the partition that may be counting them, or 0 if there is none
  */
-uint32_t qd_guard_restart_blocker(const struct qd_guard *guard, const struct qd_params *params,
-				  uint64_t now_ms);
+[[nodiscard]] uint32_t qd_guard_restart_blocker(const struct qd_guard *guard,
+						const struct qd_params *params, uint64_t now_ms);
 
 /** Return the quorum that this node's next block advertises: the smallest that corosync may use. */
-uint32_t qd_guard_advertised_quorum(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] uint32_t qd_guard_advertised_quorum(const struct qd_guard *guard,
+						  const struct qd_params *params);
 
 /** Return true if the quorum to advertise is smaller than the one in this node's slot. */
-bool qd_guard_quorum_reduced(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_quorum_reduced(const struct qd_guard *guard,
+					   const struct qd_params *params);
 
 /**
  * Return true if corosync reports a quorate view that, as far as the peers can tell from this
  * node's slot, depends on the quorum disk vote.
  */
-bool qd_guard_quorate_by_device(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_quorate_by_device(const struct qd_guard *guard,
+					      const struct qd_params *params);
 
 /**
  * Return true if a cast from an older membership may make the current one quorate, and this node has
  * not answered that membership yet. An answer without a grant has corosync killed.
  */
-bool qd_guard_stale_cast_pending(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_stale_cast_pending(const struct qd_guard *guard,
+					       const struct qd_params *params);
 
 /**
  * Return true if the message about a vote is in flight, and corosync would count the vote
  * indefinitely if that message were never delivered or were delivered in another membership.
  */
-bool qd_guard_awaits_delivery(const struct qd_guard *guard, const struct qd_params *params);
+[[nodiscard]] bool qd_guard_awaits_delivery(const struct qd_guard *guard,
+					    const struct qd_params *params);
 
 #endif

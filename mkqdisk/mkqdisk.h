@@ -104,7 +104,7 @@ int mk_use_heartbeats(const struct mk_options *o, const struct discover_probe *p
  *               device
  * @return the exit status: 0, or MK_EXIT_REFUSED after printing an error
  */
-int mk_write(const struct mk_options *o, const struct discover_probe *probe);
+[[nodiscard]] int mk_write(const struct mk_options *o, const struct discover_probe *probe);
 
 /** Return true if the probed path is a missing or empty file on a usable NFS mount. */
 bool mk_file_is_new(const struct discover_probe *probe);

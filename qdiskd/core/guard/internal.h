@@ -16,7 +16,7 @@ static inline uint64_t max_of(uint64_t a, uint64_t b)
 }
 
 /** Return all configured nodes except this one. */
-static inline qd_mask guard_peers(const struct qd_params *p)
+[[nodiscard]] static inline qd_mask guard_peers(const struct qd_params *p)
 {
 	return p->nodes & ~qd_bit(p->node_id);
 }
@@ -30,7 +30,7 @@ static inline void grant_revoke(struct qd_guard *g)
 /* ---- qdiskd/core/guard/grant.c ---- */
 
 /** Return the mark's deadline that follows from the block on which the present grant rests. */
-uint64_t guard_granted_mark_ms(const struct qd_guard *g, const struct qd_params *p);
+[[nodiscard]] uint64_t guard_granted_mark_ms(const struct qd_guard *g, const struct qd_params *p);
 
 /* ---- qdiskd/core/guard/peers.c ---- */
 
@@ -39,17 +39,18 @@ uint64_t guard_granted_mark_ms(const struct qd_guard *g, const struct qd_params 
  *
  * @return true if the slot has a newer block of the incarnation that was read last
  */
-bool guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot, uint64_t start_ms,
-		     uint64_t now_ms);
+[[nodiscard]] bool guard_peer_read(struct qd_guard_peer *peer, const struct qd_slot *slot,
+				   uint64_t start_ms, uint64_t now_ms);
 
 /**
  * Return false if the slot shows that the peer runs CMAN, or has never written to a disk that provides no
  * vote yet. Otherwise it may have been started without the disk.
  */
-bool guard_peer_may_run_qdiskd(const struct qd_guard *g, uint32_t id);
+[[nodiscard]] bool guard_peer_may_run_qdiskd(const struct qd_guard *g, uint32_t id);
 
 /** Return true if, as of the last read, the peer's corosync may be counting the vote. */
-bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p, uint32_t id);
+[[nodiscard]] bool guard_peer_marked(const struct qd_guard *g, const struct qd_params *p,
+				     uint32_t id);
 
 /** Determine which marks do not expire in a read. Call this before the peers are updated from it. */
 void guard_marks_keep(struct qd_guard *g, const struct qd_params *p);
@@ -93,8 +94,9 @@ void guard_consent_observe_corosync(struct qd_guard *g, const struct qd_params *
 void guard_consent_stamp(struct qd_guard *g, const struct qd_params *p, struct qd_status_ext *ext);
 
 /** Return true if the previous daemon may have been ready by consent, although `own` lacks the flag. */
-bool guard_may_have_voted_by_consent(const struct qd_guard *g, const struct qd_params *p,
-				     const struct qd_slot *own);
+[[nodiscard]] bool guard_may_have_voted_by_consent(const struct qd_guard *g,
+						   const struct qd_params *p,
+						   const struct qd_slot *own);
 
 /** Count a read of the peer's slot toward the end of its doubt, with the result of guard_peer_read(). */
 void guard_doubt_observe_slot(struct qd_guard *g, uint32_t id, bool is_heartbeat);
@@ -110,7 +112,7 @@ void guard_doubt_observe_read(struct qd_guard *g, const struct qd_params *p,
 void guard_doubt_end(struct qd_guard *g, uint32_t id);
 
 /** Return the doubted peers that may be voting in a majority that contains no member. */
-qd_mask guard_doubt_blockers(const struct qd_guard *g, const struct qd_params *p);
+[[nodiscard]] qd_mask guard_doubt_blockers(const struct qd_guard *g, const struct qd_params *p);
 
 /* ---- qdiskd/core/guard/count.c ---- */
 
@@ -121,18 +123,22 @@ qd_mask guard_doubt_blockers(const struct qd_guard *g, const struct qd_params *p
  * read the larger quorum and cannot know that. If this node cleared its mark, they could take the
  * vote and be quorate too. The smaller quorum therefore counts only once it has been written.
  */
-bool guard_needs_device(const struct qd_guard *g, const struct qd_params *p, qd_mask nodes);
+[[nodiscard]] bool guard_needs_device(const struct qd_guard *g, const struct qd_params *p,
+				      qd_mask nodes);
 
 /** Return the sum of the votes of `nodes`, with `unknown_votes` for each unconfigured node. */
-uint32_t guard_votes(const struct qd_params *p, qd_mask nodes, uint32_t unknown_votes);
+[[nodiscard]] uint32_t guard_votes(const struct qd_params *p, qd_mask nodes,
+				   uint32_t unknown_votes);
 
 /** Return true if this node's blocks must have the flag QD_EXT_COROSYNC_RESTARTED. */
-bool guard_announces_restart(const struct qd_guard *g, const struct qd_params *p, uint64_t now_ms);
+[[nodiscard]] bool guard_announces_restart(const struct qd_guard *g, const struct qd_params *p,
+					   uint64_t now_ms);
 
 /**
  * Return the members that are certain to be the same corosync processes in this membership and in
  * any view of peer `id` that lists their node IDs.
  */
-qd_mask guard_members_known_to(const struct qd_guard *g, const struct qd_params *p, uint32_t id);
+[[nodiscard]] qd_mask guard_members_known_to(const struct qd_guard *g, const struct qd_params *p,
+					     uint32_t id);
 
 #endif

@@ -143,8 +143,8 @@ const uint8_t *aio_slots(const struct aio *a);
  * @param size    a multiple of the sector size, at most AIO_WRITE_BYTES
  * @return as aio_read_slots(), -AIO_UNVERIFIED, or -EINVAL for an invalid offset or size
  */
-int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t size,
-		    enum aio_durability durability);
+[[nodiscard]] int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t size,
+				  enum aio_durability durability);
 
 /**
  * Submit a write of exactly one sector: an eviction notice or an event log entry.
@@ -152,8 +152,8 @@ int aio_write_block(struct aio *a, uint64_t offset, const void *bytes, size_t si
  * @return as aio_write_block(). -EBUSY means that such a write to the same offset is in flight,
  *         and -ENOBUFS that AIO_EVICT_MAX of them are.
  */
-int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
-	      enum aio_durability durability);
+[[nodiscard]] int aio_evict(struct aio *a, uint64_t offset, const void *bytes, size_t size,
+			    enum aio_durability durability);
 
 /**
  * Call `done` for each completed request, without blocking. `done` may submit new requests.

@@ -94,10 +94,11 @@ int device_read(const struct qd_device *device, uint64_t offset, void *ret_bytes
  *
  * @return 0 or a negative errno. A short write is reported as -EIO.
  */
-int device_write(const struct qd_device *device, uint64_t offset, const void *bytes, size_t size);
+[[nodiscard]] int device_write(const struct qd_device *device, uint64_t offset, const void *bytes,
+			       size_t size);
 
 /** Wait until all written data is on the medium. Returns 0 or a negative errno. */
-int device_flush(const struct qd_device *device);
+[[nodiscard]] int device_flush(const struct qd_device *device);
 
 /**
  * Read and decode the disk label. Blocks.
@@ -130,6 +131,6 @@ int device_identify_content(const char *path, struct device_content *ret_content
  *
  * @return 0 or a negative errno
  */
-int device_erase_signatures(const char *path);
+[[nodiscard]] int device_erase_signatures(const char *path);
 
 #endif

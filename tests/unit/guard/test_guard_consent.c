@@ -105,7 +105,7 @@ CASE(consent_bars_only_a_minority, has_consented, change_membership(N1 | N2), is
      change_membership(N1), is(blockers(), N3), announce_and_check(), is(has_grant(), false))
 CASE(doubt_outlasts_outage_mode, has_consented, change_membership(N1), allow(false),
      is(blockers(), N3))
-CASE(block_shows_the_doubt, complete, is(stamped_with(QD_EXT_DOUBTS), false), consents(N3),
+CASE(block_shows_the_doubt, complete, is(stamped_with(QD_EXT_DOUBTS), false), is(consents(N3), N3),
      stamp(0), is(stamped_with(QD_EXT_DOUBTS), true))
 
 /* ---- The end of a doubt ---- */
