@@ -269,7 +269,7 @@ uint32_t setting_get(const struct setting *r, const struct qd_params *params)
 		return *(const bool *)at;
 	if (r->param_size == sizeof(uint32_t))
 		return *(const uint32_t *)at;
-	return *(const uint64_t *)at < QD_NEVER ? (uint32_t) * (const uint64_t *)at : QD_NEVER;
+	return *(const uint64_t *)at < QD_NEVER ? (uint32_t)*(const uint64_t *)at : QD_NEVER;
 }
 
 void setting_put(const struct setting *r, uint32_t value, struct qd_params *params)

@@ -31,7 +31,7 @@
 #define FLAGS_KNOWN	 FLAG_DISK_FAILED
 #define HEADER_BYTES	 40u
 
-#define CONSENT	       (UINT64_C(1) << 63) /* the entry is a consent; no message number has this bit */
+#define CONSENT (UINT64_C(1) << 63) /* the entry is a consent; no message number has this bit */
 #define CONSENT_ACKS   (UINT64_C(1) << 62) /* it also acknowledges the node's liveness */
 #define CONSENT_NUMBER (CONSENT_ACKS - 1)  /* the low bits of the request's number */
 

@@ -23,8 +23,8 @@ struct cmap_reader {
 	size_t error_size;
 };
 
-static int __attribute__((format(printf, 3, 4)))
-reader_error(struct cmap_reader *r, int rc, const char *format, ...)
+static int __attribute__((format(printf, 3, 4))) reader_error(struct cmap_reader *r, int rc,
+							      const char *format, ...)
 {
 	va_list args;
 

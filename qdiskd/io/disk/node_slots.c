@@ -12,7 +12,7 @@
 int node_slots_read(const char *path, uint32_t capacity, struct node_slots *ret)
 {
 	const size_t size = (size_t)capacity * QD_SLOT_BYTES;
-	uint8_t(*bytes)[QD_SLOT_BYTES] = malloc(size);
+	uint8_t (*bytes)[QD_SLOT_BYTES] = malloc(size);
 	int error = bytes ? discover_read(path, QD_SLOT_BYTES, bytes, size) : -ENOMEM;
 
 	memset(ret, 0, sizeof(*ret));

@@ -80,9 +80,9 @@
 #define FENCE_TASK_PROBE_PACEMAKER "probe-pacemaker"
 
 /** The findings of a probe of fence devices. Only the first follows a successful query. */
-#define FENCE_PROBE_ANSWER    "the other node's fence device answers"
-#define FENCE_PROBE_PING      FENCE_PROBE_ANSWER " a ping"
-#define FENCE_PROBE_ASSUMED   "the other node's fence device cannot be probed, and is assumed to work"
+#define FENCE_PROBE_ANSWER  "the other node's fence device answers"
+#define FENCE_PROBE_PING    FENCE_PROBE_ANSWER " a ping"
+#define FENCE_PROBE_ASSUMED "the other node's fence device cannot be probed, and is assumed to work"
 #define FENCE_PROBE_NO_ANSWER "no fence device of the other node answers"
 #define FENCE_PROBE_NO_DEVICE "the other node has no fence device"
 

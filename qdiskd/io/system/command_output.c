@@ -94,7 +94,7 @@ int command_output_read(const char *program, const char *const argv[], command_o
 	struct command_pipe command;
 	int error = command_pipe_open(program, argv, COMMAND_READ, &command);
 
-	if (error)
+	if (!command.stream)
 		return error;
 	while (fgets(line, sizeof(line), command.stream)) {
 		line[strcspn(line, "\n")] = '\0';

@@ -56,6 +56,7 @@ static void watchdog_client_check(struct search *s, uint32_t inode)
 	while ((entry = readdir(files))) {
 		char target[sizeof(wanted)] = "";
 
+		/* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): dirfd() cannot fail here */
 		if (readlinkat(dirfd(files), entry->d_name, target, sizeof(target) - 1) < 0)
 			s->failed |= errno == EACCES;
 		s->lrm_armed |= strcmp(target, wanted) == 0;

@@ -72,7 +72,7 @@ void log_writer_run(int input, const char *path)
 	(void)snprintf(file, sizeof(file), "%s",
 		       dir_writable_by_others(path) ? "/proc/self/fd/1" : path);
 	/* Release the daemon's stderr too: it may be a pipe whose reader waits for EOF. */
-	if (dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0)
+	if (fd < 0 || dup2(fd, STDOUT_FILENO) < 0 || dup2(fd, STDERR_FILENO) < 0)
 		return;
 	(void)sigemptyset(&stops);
 	(void)sigaddset(&stops, SIGTERM);

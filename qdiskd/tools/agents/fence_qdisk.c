@@ -29,10 +29,10 @@
 #define REQUEST_TIMEOUT_MS 3000u
 #define LIST_MS		   1000u /* shorter, because Pacemaker asks for the list before it fences */
 #define PAUSE_MS	   100
-#define TIMEOUT_S	   60u	 /* Pacemaker's default timeout for a fence device */
-#define DAEMON_RESTART_MS  3000u /* time for a killed qdiskd to restart and learn the quorum state */
-#define VALUE_MAX	   256
-#define LINES_MAX	   65536
+#define TIMEOUT_S	   60u	/* Pacemaker's default timeout for a fence device */
+#define DAEMON_RESTART_MS 3000u /* time for a killed qdiskd to restart and learn the quorum state */
+#define VALUE_MAX	  256
+#define LINES_MAX	  65536
 
 enum { DONE = 0, FAILED = 1, OFF = 2 }; /* exit codes of fence agents */
 

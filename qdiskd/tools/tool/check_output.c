@@ -6,9 +6,9 @@
 
 #include "tools/client/text.h"
 
-static const char *const severities[] = {
-	[QD_SEV_ERROR] = "ERROR", [QD_SEV_WARNING] = "warning", [QD_SEV_INFO] = "info"
-};
+static const char *const severities[] = { [QD_SEV_ERROR] = "ERROR",
+					  [QD_SEV_WARNING] = "warning",
+					  [QD_SEV_INFO] = "info" };
 
 static void show_finding(const struct check_finding *c, FILE *out)
 {

@@ -19,7 +19,7 @@
 #define TOKEN_MS	3000u /* corosync's default */
 #define STALL_REPORT_MS 1000u /* report a stall after this long without a completed cycle */
 #define END_MS		5000u /* time to finish the last I/O and to remove the test marker */
-#define TIMED_NODES	2u /* number of slots that qdiskd is assumed to read if the nodes are unknown */
+#define TIMED_NODES 2u /* number of slots that qdiskd is assumed to read if the nodes are unknown */
 
 static volatile sig_atomic_t interrupted;
 

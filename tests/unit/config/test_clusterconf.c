@@ -22,24 +22,28 @@ struct row {
 };
 
 #define FLAGS "0, no, off, false, 1, yes, on, true"
-#define FLAG_ROW(field)                                                         \
-	{                                                                       \
-		"quorumd", #field, Q(field), QD_UNSET, FLAGS,                   \
-			{ { "0", 0 },	{ "1", 1 },  { "no", 0 }, { "yes", 1 }, \
-			  { "off", 0 }, { "on", 1 }, { "YES", 1 } },            \
-		{                                                               \
-			"", "2", "-1", "truly", "01", "o n", "y"                \
-		}                                                               \
-	}
-#define CYCLES_ROW(field, min, below)                                                          \
-	{                                                                                      \
-		"quorumd", #field, Q(field), QD_UNSET, "a whole number from " #min " to 1000", \
-			{ { #min, min }, { "10", 10 }, { "1000", 1000 }, { "007", 7 } },       \
-		{                                                                              \
-			"", #below, "-1", "1001", "4294967301", "18446744073709551621", "3.5", \
-				"8x", "+8"                                                     \
-		}                                                                              \
-	}
+#define FLAG_ROW(field)     \
+	{ "quorumd",        \
+	  #field,           \
+	  Q(field),         \
+	  QD_UNSET,         \
+	  FLAGS,            \
+	  { { "0", 0 },     \
+	    { "1", 1 },     \
+	    { "no", 0 },    \
+	    { "yes", 1 },   \
+	    { "off", 0 },   \
+	    { "on", 1 },    \
+	    { "YES", 1 } }, \
+	  { "", "2", "-1", "truly", "01", "o n", "y" } }
+#define CYCLES_ROW(field, min, below)                                      \
+	{ "quorumd",                                                       \
+	  #field,                                                          \
+	  Q(field),                                                        \
+	  QD_UNSET,                                                        \
+	  "a whole number from " #min " to 1000",                          \
+	  { { #min, min }, { "10", 10 }, { "1000", 1000 }, { "007", 7 } }, \
+	  { "", #below, "-1", "1001", "4294967301", "18446744073709551621", "3.5", "8x", "+8" } }
 
 static const struct row rows[] = {
 	{ "quorumd",

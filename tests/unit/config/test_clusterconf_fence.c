@@ -26,7 +26,7 @@ static int parse_fencing(const char *in_node, const char *fencedevices)
 }
 
 #define METHOD(devices) "<fence><method name=\"m\">" devices "</method></fence>"
-#define IPMI		"<fencedevice name=\"ipmi\" agent=\"fence_ipmilan\" passwd=\"s\" login=\"l\"/>"
+#define IPMI "<fencedevice name=\"ipmi\" agent=\"fence_ipmilan\" passwd=\"s\" login=\"l\"/>"
 
 TEST(fence_args_are_device_then_nodename_then_fencedevice)
 {

@@ -5,12 +5,9 @@
  */
 #include "config_fixture.h"
 
-#define WRONG(field, bytes, what)                                  \
-	{                                                          \
-		offsetof(struct qd_config, field), { bytes }, what \
-	}
-#define BIG   0xFD, 0xFF, 0xFF, 0xFF
-#define UNSET 0xFF, 0xFF, 0xFF, 0xFF
+#define WRONG(field, bytes, what) { offsetof(struct qd_config, field), { bytes }, what }
+#define BIG			  0xFD, 0xFF, 0xFF, 0xFF
+#define UNSET			  0xFF, 0xFF, 0xFF, 0xFF
 
 static const struct {
 	size_t offset;

@@ -13,10 +13,10 @@
 #include "../test.h"
 #include "io/pacemaker/service_disks.h"
 
-#define PARAMETERS(pairs)	"<instance_attributes>" pairs "</instance_attributes>"
-#define PAIR(name, value)	"<nvpair name='" name "' value='" value "'/>"
-#define RESOURCE(type, pairs)	"<primitive id='r' type='" type "'>" PARAMETERS(pairs) "</primitive>"
-#define FILESYSTEM		RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "/srv/my db/"))
+#define PARAMETERS(pairs)     "<instance_attributes>" pairs "</instance_attributes>"
+#define PAIR(name, value)     "<nvpair name='" name "' value='" value "'/>"
+#define RESOURCE(type, pairs) "<primitive id='r' type='" type "'>" PARAMETERS(pairs) "</primitive>"
+#define FILESYSTEM RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "/srv/my db/"))
 #define ON_NODE(id, attributes) "<resource " attributes "><node id='" id "'/></resource>"
 #define RUNS_HERE		ON_NODE("1", "id='r' active='true'")
 

@@ -178,7 +178,7 @@ void fenced(void);
 
 #define written()	  ((const struct qd_block *)&m.s.own.block) /* this node's latest block */
 #define own()		  peer(m.s.params.node_id) /* this node's slot on the disk */
-#define peer_state(id)	  (&m.s.peer[(id)-1])	   /* this node's state for a peer */
+#define peer_state(id)	  (&m.s.peer[(id) - 1])	   /* this node's state for a peer */
 #define has_voting_mark() ((written()->ext.flags & QD_EXT_VOTING) != 0)
 #define bidding()	  (written()->message == QD_MSG_BID)
 #define requests()	  (m.votes[0] + m.votes[1]) /* withdrawals and casts */
