@@ -3,8 +3,8 @@
 # - easily-swappable-parameters, narrowing-conversions, reserved-identifier: -Wconversion and style cover them
 # - assignment-in-if-condition: `if (pipe2(..) != 0 || (pid = fork()) < 0)` keeps a call and its check together
 # - inc-dec-in-conditions: `&&` and `||` order their operands
-# - invalid-enum-default-initialization, multi-level-implicit-pointer-conversion: `= { 0 }` and `void *` are
-#   the idioms of C
+# - invalid-enum-default-initialization, multi-level-implicit-pointer-conversion, casting-through-void:
+#   `= { 0 }` and `void *` are the idioms of C
 # - unchecked-string-to-number-conversion: sscanf() reads only what the kernel or our own programs have written
 # - security.VAList: false alarms for every va_start of C23
 # - security.ArrayBound: the analyzer does not know the range of a node ID, or the result of strcspn()
@@ -19,7 +19,7 @@ Checks: >
   -bugprone-implicit-widening-of-multiplication-result,-bugprone-branch-clone,
   -bugprone-signed-char-misuse,-bugprone-inc-dec-in-conditions,
   -bugprone-invalid-enum-default-initialization,-bugprone-multi-level-implicit-pointer-conversion,
-  -bugprone-unchecked-string-to-number-conversion,
+  -bugprone-casting-through-void,-bugprone-unchecked-string-to-number-conversion,
   -clang-analyzer-security.VAList,-clang-analyzer-security.ArrayBound,
   -clang-analyzer-core.FixedAddressDereference,-clang-analyzer-optin.core.EnumCastOutOfRange,
   -clang-analyzer-optin.performance.Padding

@@ -346,6 +346,7 @@ void log_line_of_child(int priority, const char *format, ...)
 	if (self.sink[SINK_SYSLOG].fd >= 0 && priority <= self.sink[SINK_SYSLOG].priority) {
 		size = line_make(SINK_SYSLOG, priority, &now, text, line, sizeof(line));
 		fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+		/* NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): failing is harmless */
 		(void)sendto(fd, line, size, MSG_DONTWAIT | MSG_NOSIGNAL,
 			     (const struct sockaddr *)&self.syslog, sizeof(self.syslog));
 		(void)close(fd);

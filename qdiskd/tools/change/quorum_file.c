@@ -36,6 +36,7 @@ static bool walk_next(struct walk *w)
 
 	if (length < 0) {
 		if (feof(w->in))
+			/* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): walk_done() frees it */
 			(void)walk_accept(w, corosync_parse_end(&w->line));
 		else
 			w->error = -EIO;

@@ -4,6 +4,7 @@
 #
 # The nodes are pcmk-1 and pcmk-2. A resource group that prefers pcmk-1 contains a file system, a
 # virtual IP address and a web server. A client outside the cluster fetches the page continuously.
+# shellcheck disable=SC2119	# pacemaker_configure needs no arguments
 
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "${BASH_SOURCE[0]}")/cluster.sh"

@@ -40,10 +40,11 @@ scenario() {
 
 # scenario_try NAME: return the status of the first command of the function that fails.
 scenario_try() {
+	local status
 	mark "scenario $1"
 	(
 		set -eE
-		trap 'rc=$?; trap - ERR; [ "$BASH_SUBSHELL" -gt 1 ] || diag "failed: ${FUNCNAME[0]:-} line $LINENO: $BASH_COMMAND (status $rc)"' ERR
+		trap 'status=$?; trap - ERR; [ "$BASH_SUBSHELL" -gt 1 ] || diag "failed: ${FUNCNAME[0]:-} line $LINENO: $BASH_COMMAND (status $status)"' ERR
 		since=$(rig_now)
 		"$1"
 	)
