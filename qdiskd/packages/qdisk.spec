@@ -3,7 +3,7 @@
 
 # The code is tested without link-time optimization, so it is shipped without it.
 %global _lto_cflags %{nil}
-%global settings sbindir=%{_sbindir} libdir=%{_libdir} unitdir=%{_unitdir} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" V=1
+%global settings sbindir=%{_sbindir} libdir=%{_libdir} unitdir=%{_unitdir} CFLAGS="%{optflags}" LDFLAGS="%{?build_ldflags}" PACKAGE=1 V=1
 
 Name:           qdisk
 Version:        @VERSION@
