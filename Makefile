@@ -23,6 +23,8 @@ completiondir ?= $(datadir)/bash-completion/completions
 # Not empty if other programs do not search the prefix.
 own_prefix = $(filter-out /usr /usr/,$(prefix))
 
+include tests/lint/versions
+
 comma := ,
 B ?= build
 ifdef SANITIZE
@@ -31,12 +33,12 @@ endif
 # The fuzz targets are built in a separate directory, with clang's instrumentation.
 ifdef FUZZ
   override B := build/fuzz$(if $(MEMORY),-memory)
-  override CC := clang
+  override CC := clang-$(CLANG_VERSION)
   override SANITIZE := fuzzer-no-link,$(if $(MEMORY),memory,address$(comma)undefined)
 endif
 ifdef COVERAGE
   override B := build/coverage
-  override CC := clang
+  override CC := clang-$(CLANG_VERSION)
 endif
 ifeq ($(origin CC),default)
   CC := gcc
@@ -53,18 +55,31 @@ else
 endif
 
 CFLAGS ?= -O2 -g
+# $(call if_known,OPTIONS): these options if the compiler and the C library accept all of them.
+if_known = $(shell $(CC) -O2 -Werror $(1) -E -include stdio.h -x c /dev/null >/dev/null 2>&1 && echo $(1))
 WARN := -Wall -Wextra -Wshadow -Wconversion -Wstrict-prototypes -Wmissing-prototypes \
-	-Wvla -Wformat=2 -Wundef -Wswitch-enum
+	-Wvla -Wformat=2 -Wundef -Wswitch-enum -Wnull-dereference \
+	$(call if_known,-Wlogical-op -Wduplicated-cond -Wduplicated-branches -Wjump-misses-init -Warray-bounds=2) \
+	$(call if_known,-Wuse-after-free=3)
 ifdef WERROR
   WARN += -Werror
 endif
-HARDEN := -fstack-protector-strong -fPIE
-# A level that the flags or the compiler itself have chosen is kept.
-ifndef SANITIZE
-  HARDEN += $(if $(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null 2>/dev/null | grep -w _FORTIFY_SOURCE),,-D_FORTIFY_SOURCE=2)
+HARDEN := -fstack-protector-strong -fstack-clash-protection -fPIE
+# Only the packages clear local variables, because that would blind the tests for uninitialized bytes.
+ifdef PACKAGE
+  HARDEN += $(call if_known,-ftrivial-auto-var-init=zero)
 endif
-# The language is C23. The compilers of Debian 12 and RHEL 9 know it only by this name.
-standard := -std=gnu2x
+ifndef SANITIZE
+  # A level that the flags or the compiler itself have chosen is kept.
+  ifeq ($(shell $(CC) $(CPPFLAGS) $(CFLAGS) -dM -E -x c /dev/null 2>/dev/null | grep -w _FORTIFY_SOURCE),)
+    HARDEN += $(or $(call if_known,-D_FORTIFY_SOURCE=3),-D_FORTIFY_SOURCE=2)
+  endif
+  # The smallest stack among the daemon's threads has twice this size.
+  stack_limit := $(call if_known,-Wstack-usage=65536)
+  $B/obj/qdiskd/daemon/%.o $B/obj/qdiskd/core/%.o $B/obj/qdiskd/io/%.o: WARN += $(stack_limit)
+endif
+# The language is C23, which older compilers know only by its draft name.
+standard := $(or $(call if_known,-std=gnu23),-std=gnu2x)
 all_cflags = $(standard) $(WARN) $(HARDEN) $(CFLAGS)
 paths = -DQD_SBINDIR='"$(sbindir)"' -DQD_LIBEXECDIR='"$(libexecdir)"' -DQD_HEURISTICSDIR='"$(heuristicsdir)"'
 all_cppflags = -D_GNU_SOURCE -DQD_VERSION='"$(VERSION)"' $(paths) \
@@ -281,31 +296,44 @@ endef
 
 .PHONY: lint
 lint:
+	$(if $(LINT),,$(lint_compiler))
 	$(if $(LINT),,$(Q)tests/lib/tools/packages.sh --lint)
-	$(call parts,lint,$(or $(LINT),gcc static sanitize))
+	$(call parts,lint,$(or $(LINT),gcc clang static sanitize))
+# Each release of GCC finds more, so only the reference compiler's silence counts.
+define lint_compiler
+	$(Q)[ "$$(echo __GNUC__ __clang__ | $(CC) -E -P -x c - 2>&1)" = '$(GCC_VERSION) __clang__' ] || \
+		{ echo '"make lint" needs GCC $(GCC_VERSION), which $(CC) is not. Set CC; see .github/CONTRIBUTING.md.' >&2; exit 1; }
+endef
 # The tests reuse these objects.
-lint_gcc = $(Q)$(build) --always-make CC=gcc WERROR=1 tests >/dev/null
+define lint_gcc
+	$(lint_compiler)
+	$(Q)$(build) --always-make WERROR=1 tests >/dev/null
+endef
+# Unlike gcc, clang finds the same warnings without optimization.
+lint_clang = $(Q)$(build) B=build/clang CC=clang-$(CLANG_VERSION) CFLAGS=-O0 WERROR=1 tests >/dev/null
 # These parts have no time limits and leave the default build alone, so tests can run beside them.
 define lint_static
 	$(lint_format)
 	$(lint_c)
 	$(lint_text)
-	$(sanitize_build)
 endef
-lint_format = $(Q)find include qdiskd mkqdisk cman-shim tests -name '*.[ch]' | xargs -P $(cores) -n 80 clang-format --dry-run -Werror
+lint_spin = $(Q)$(run) $(quiet) $(check_model)
+lint_format = $(Q){ find include qdiskd mkqdisk cman-shim -name '*.[ch]'; $(lint_files) c; } | \
+	xargs -P $(cores) -n 80 clang-format-$(CLANG_VERSION) --dry-run -Werror
 c_files = $(archive_src) $(libcman_src) $(foreach p,$(programs),$($p_main))
 lint_files := tests/lib/tools/lint_files
 test_c_files = $(shell $(lint_files) c)
 test_macros := -DTESTS='"tests"' -DSIM_COMMIT='"unknown"'
 cppcheck = cppcheck -j $(cores) --quiet --language=c --error-exitcode=1 --inline-suppr \
 	--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE
-clang_tidy = 2>/dev/null xargs -P $(cores) -n 12 clang-tidy --quiet --config-file=tests/lint/clang-tidy.yaml \
-	$(addprefix --extra-arg=,$(standard) $(all_cppflags))
-# Unlike gcc, clang finds the same warnings without optimization.
+clang_tidy = 2>/dev/null xargs -P $(cores) -n 12 clang-tidy-$(CLANG_VERSION) --quiet --config-file=tests/lint/clang-tidy.yaml \
+	$(addprefix --extra-arg=,-std=gnu23 $(all_cppflags))
+# How many states of a function the analyzer explores. Its default, 225000, takes ten times as long.
+ANALYZER_NODES := 20000
 define lint_c
-	$(Q)$(build) B=build/clang CC=clang CFLAGS=-O0 WERROR=1 tests >/dev/null
 	$(Q)$(cppcheck) $(c_files)
-	$(Q)printf '%s\n' $(c_files) | $(clang_tidy)
+	$(Q)printf '%s\n' $(c_files) | $(clang_tidy) \
+		$(addprefix --extra-arg=,-Xclang -analyzer-config -Xclang max-nodes=$(ANALYZER_NODES))
 	$(lint_c-tests)
 endef
 # Tests replace functions at link time, which misleads cppcheck's analysis across files. They may include
@@ -330,7 +358,6 @@ define lint_text
 	$(Q)mkdir -p $B && $(lint_files) shell $B/scriptlets >$B/scripts
 	$(Q)xargs -P $(cores) -n 8 shellcheck -x <$B/scripts
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
-	$(Q)tests/mutants/run.sh --check
 endef
 # Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
 actionlint_path = PATH="$$PATH:$(CURDIR)/build/actionlint/bin"
@@ -344,14 +371,23 @@ define lint_el9
 	$(Q)tests/system/machines/el9.sh
 endef
 sanitized := SANITIZE=address,undefined CFLAGS='-O1 -g1'
-sanitize_build = $(Q)$(build) $(sanitized) tests >/dev/null
+sanitized_dir := build/address-undefined
+define lint_sanitize-build
+	$(lint_compiler)
+	$(Q)$(build) $(sanitized) all $(unit_programs:$B/%=$(sanitized_dir)/%) >/dev/null
+endef
 define lint_sanitize
 	$(lint_sanitize-unit)
 	$(lint_sanitize-sim)
 endef
-lint_sanitize-unit = $(Q)$(submake) $(sanitized) check TESTS=unit
-# Like the static parts, this one can run beside tests, with the lowest priority.
-lint_sanitize-sim = $(Q)$(submake) $(sanitized) check TESTS=sim
+define lint_sanitize-unit
+	$(lint_sanitize-build)
+	$(Q)$(submake) $(sanitized) check-build
+endef
+define lint_sanitize-sim
+	$(lint_compiler)
+	$(Q)$(submake) $(sanitized) check TESTS=sim
+endef
 
 # ---- The manual as HTML ----
 
@@ -477,15 +513,15 @@ help:
 	@echo 'Test (see tests/README):'
 	@echo '  check           install missing packages and run the main tests; five minutes'
 	@echo '                  V=1 lists every test; TESTS= selects programs or suites:'
-	@echo '                    unit sim model mutants fuzz device cluster'
-	@echo '  check-all       run all tests that fit into an hour, including fuzzing'
+	@echo '                    unit sim model mutants fuzz device core cluster'
+	@echo '  check-all       also run every other cluster script, Spin and fuzzing'
 	@echo '  check-build     run only the unit test programs, as the package builds do'
 	@echo '  check-debian13  test the packages on fresh machines with systemd'
 	@echo '  check-release   follow the README on two bare Debian 13 machines'
 	@echo '  lint            check the sources, scripts and manual; LINT= selects:'
-	@echo '                    gcc static (format c (c-tests) text)'
-	@echo '                    sanitize (sanitize-unit sanitize-sim)'
-	@echo '                    not by default: memory workflow el9'
+	@echo '                    gcc (compiler) clang static (format c (c-tests) text)'
+	@echo '                    sanitize (sanitize-unit (sanitize-build) sanitize-sim)'
+	@echo '                    not by default: spin memory workflow el9'
 	@echo '  coverage        print the line coverage of check; accepts TESTS='
 	@echo '  tests           only build the tests, or with FUZZ=1 the fuzz targets'
 	@echo '  traces          regenerate the reference traces in tests/sim/traces'
@@ -496,6 +532,6 @@ help:
 	@echo '  soak            run all long tests; many hours; SOAK= selects:'
 	@echo '                    model sample sim memory cman random tasks days everyday'
 	@echo '                    pairs planned rounds reproducible sbuild debian12'
-	@echo '                    unstable installed12 installed13 upgrade'
+	@echo '                    unstable installed12 installed13 upgrade fresh unprivileged'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

@@ -5,6 +5,8 @@
 # ---- Unit tests: the directories in tests/unit mirror the source directories ----
 
 T := $B/tests
+# The compiler cannot tell that a failed assertion of cmocka ends the test, and a crash fails it too.
+$B/obj/tests/%.o: WARN += -Wno-null-dereference
 unit_src := $(sort $(wildcard tests/unit/*/test_*.c))
 unit_programs := $(unit_src:tests/unit/%.c=$T/unit/%)
 $(call obj,$(unit_src)): extra_cppflags = -DTESTS='"$(CURDIR)/tests"'
@@ -85,8 +87,12 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 # ---- Test groups and the targets that run them ----
 
 # undefined.sh uses valgrind, which cannot run a program that has sanitizers.
-check_unit := $(unit_programs) $(if $(SANITIZE),,tests/unit/engine/undefined.sh) tests/lib/tools/run_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,layers clients libc docs jobs page_edit bench_report mutants)
+check_unit := $(unit_programs) $(if $(SANITIZE),,tests/unit/engine/undefined.sh)
+# These test the judges of the other tests.
+check_judges := tests/lib/tools/rerun_test.sh tests/lib/tools/run_test.sh tests/lib/rig/split_brain_check_test.sh
+check_text := $(patsubst %,tests/lint/%.sh,docs layers clients libc jobs)
+# These check the tools that only other tests use.
+check_upkeep := $(patsubst %,tests/lint/%.sh,page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
 check_sim := $(short_sim) tests/sim/command.sh
 check_mutants := tests/mutants/run.sh
@@ -104,7 +110,7 @@ check_vm := tests/system/vm/vm.sh
 check_storage := $(patsubst %,tests/system/vm/%.sh,san nvme nfs scsi gfs2 mpath)
 check_everyday := tests/integration/transient_faults/everyday.sh
 check_cman := $(sort $(wildcard tests/integration/cluster/cman/cman_tool_*.sh tests/integration/cluster/cman/libcman_*.sh))
-check_cluster := $(sort $(wildcard tests/lib/rig/*_test.sh)) \
+check_cluster := $(filter-out $(check_judges),$(sort $(wildcard tests/lib/rig/*_test.sh))) \
 	$(patsubst %,tests/integration/service/%.sh,even_split service cable) \
 	$(filter-out $(check_cman),$(sort $(wildcard tests/integration/cluster/*/*.sh)))
 # The longest cluster scripts begin first, so that no lane is left running alone at the end.
@@ -122,6 +128,8 @@ check_only_long += tests/integration/cluster/manual/postgresql.sh
 check_promises := $(patsubst %,tests/integration/cluster/%.sh,configuration/first_steps quorum/node_failure \
 	quorum/two_nodes quorum/partition cman/cman_tool_guide cman/libcman_data \
 	cman/cman_tool_single fencing/listener security/foreign_sockets)
+# The other cluster scripts that CI runs.
+check_core := $(addprefix tests/integration/cluster/,$(filter %.sh,$(shell grep '^ *[0-9]' tests/integration/cluster/core.txt)))
 # Parallelism for tests that mostly wait and do not depend on timing.
 pairs := -j 2
 # Parallelism for cluster tests, which spend even more of their time waiting.
@@ -143,8 +151,8 @@ endif
 
 # The suites that TESTS can name. suite_NAME holds the runner's arguments, and needs_NAME what must
 # be built first. Any other word in TESTS is the path of a test program.
-suite_unit = $(pairs) $(check_unit) $(check_text)
-needs_unit = all $(unit_programs)
+suite_unit = $(pairs) $(check_text) $(check_judges) $(check_unit)
+needs_unit = all $(unit_programs) $T/rig/mono $T/rig/split_brain_check
 suite_sim = $(check_sim)
 needs_sim = $(check_sim)
 suite_model = $(check_model)
@@ -153,6 +161,8 @@ needs_mutants = all $(unit_programs) $T/sim
 suite_fuzz = $(check_fuzz)
 suite_device = $(pairs) $(check_device) $(check_heuristics)
 needs_device = all $(device_programs:%=$T/device/%) $T/rig/fakedog $T/rig/faultlun $T/cluster/local_user
+suite_core = $(lanes) $(check_core)
+needs_core = all $(helpers)
 suite_cluster = -j 1 $(check_alone) $(lanes) $(check_cman) $(filter-out $(check_alone),$(check_cluster))
 needs_cluster = all $(helpers)
 suites_without_root := unit sim model mutants fuzz
@@ -161,7 +171,7 @@ suites_without_root := unit sim model mutants fuzz
 # CPUs are left to check-all.
 slow_device := $(patsubst %,tests/integration/device/%.sh,qdisk_test qdisk_check)
 short_tests := tests/integration/service/cable.sh $(short_sim) $(slow_device) $(check_promises) \
-	$(filter-out $(check_large) $(slow_device),$(check_device)) $(check_heuristics) $(check_unit)
+	$(check_text) $(check_judges) $(filter-out $(check_large) $(slow_device),$(check_device)) $(check_heuristics) $(check_unit)
 short_env := ROUNDS=3
 
 ifeq ($(TESTS),)
@@ -175,11 +185,11 @@ else
 	$(if $(SANITIZE)$(filter mutants,$(TESTS)),-t 7200) $(foreach t,$(TESTS),$(if $(suite_$t),$(suite_$t) -j 1,$t))
 endif
 
-# `check` is for interactive use and takes five minutes on two CPUs. `check-all` runs everything
-# that fits into an hour. Both install missing packages; with TESTS, only those for the build.
+# `check` is for interactive use and takes five minutes on two CPUs. `check-all` is the run for a
+# finished piece of work. Both install missing packages; with TESTS, only those for the build.
 .PHONY: check check-all
 check:
-	$(if $(filter device cluster tests/integration/%,$(TESTS)),$(Q)tests/lib/tools/packages.sh --rig)
+	$(if $(filter device core cluster tests/integration/%,$(TESTS)),$(Q)tests/lib/tools/packages.sh --rig)
 	$(Q)tests/lib/tools/packages.sh $(if $(TESTS),--unit)
 	$(if $(strip $(selected_needs)),$(Q)$(build) $(sort $(selected_needs)))
 	$(if $(filter fuzz,$(TESTS)),$(Q)$(build) tests FUZZ=1)
@@ -189,14 +199,14 @@ check-all:
 	$(Q)$(build) tests
 	$(Q)$(build) tests FUZZ=1
 	$(Q)$(as_root) $(run) $(quiet) \
-		$(pairs) $(check_unit) $(check_text) $(check_device) $(check_heuristics) \
+		$(pairs) $(check_unit) $(check_text) $(check_judges) $(check_upkeep) $(check_device) $(check_heuristics) \
 		-j 1 $(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) $(check_alone) \
 		$(lanes) $(check_long) $(filter-out $(check_long) $(check_alone) $(check_only_long),$(check_cluster)) $(check_cman)
 
 # The package builds run this target, which needs only cmocka in addition to the build dependencies.
 .PHONY: check-build
 check-build: $(unit_programs) all
-	$(Q)$(run) $(pairs) $(unit_programs)
+	$(Q)$(run) $(if $(SANITIZE),$(quiet) -t 7200) $(pairs) $(unit_programs)
 
 # Measure the line coverage of `make check`, in a separate build.
 .PHONY: coverage
@@ -266,14 +276,15 @@ SECONDS ?= 180
 ROUNDS ?= 10
 .PHONY: soak
 soak:
-	$(if $(filter-out model sim,$(or $(SOAK),all)),$(Q)tests/lib/tools/packages.sh --rig)
+	$(if $(filter-out model sim fresh,$(or $(SOAK),all)),$(Q)tests/lib/tools/packages.sh --rig)
 	$(if $(SOAK),$(call parts,soak,$(SOAK)),$(whole_soak))
 # The scripts whose races need many rounds to show.
 with_races := $(wildcard $(addprefix tests/integration/cluster/,pacemaker/*.sh fencing/fence_races.sh fencing/sbd.sh))
 define whole_soak
 	$(Q)$(submake) check TESTS=mutants
 	$(Q)MODEL_SOAK=1 $(run) $(check_model)
-	$(call parts,soak,sim memory cman)
+	$(call parts,soak,sim memory cman unprivileged)
+	$(Q)$(submake) soak SOAK=fresh SECONDS=3600
 	$(Q)$(submake) soak-vm
 	$(Q)$(submake) soak SOAK=random SECONDS=1800
 	$(call parts,soak,tasks days everyday pairs planned upgrade)
@@ -297,6 +308,19 @@ define soak_sim
 	$(Q)$(build) $T/sim
 	$(Q)PROCESSORS="s390x arm64 ppc64el" $(run) tests/sim/processors.sh
 	$(Q)TESTS_TELL=1 $(run) -t 14400 tests/sim/soak.sh
+endef
+
+# Run the simulator's campaigns with new seeds for SECONDS. Most faults have lain outside the fixed ones.
+define soak_fresh
+	$(Q)tests/lib/tools/packages.sh --unit
+	$(Q)$(build) $T/sim
+	$(Q)BUILD=$B tests/sim/soak.sh --fresh $(SECONDS)
+endef
+
+# Run the README's two commands as in an ordinary container, where they skip what needs privileges.
+define soak_unprivileged
+	$(Q)tests/lib/tools/packages.sh
+	$(Q)$(as_root) tests/lib/tools/unprivileged root env -u TESTS_STRICT $(submake) demo check
 endef
 
 # Measure how many of COUNT random mutants the tests of `make check` detect; see tests/mutants/README.

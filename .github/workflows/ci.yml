@@ -19,7 +19,7 @@ jobs:
   ci:
     # The tests need root. Use only runners that are discarded after each job.
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 90
     container:
       image: debian:12
       # The tests create namespaces, cgroups and loop devices.
@@ -29,15 +29,16 @@ jobs:
         # The tests keep overlay layers in /tmp, which must not be on an overlay itself.
         - /tmp:/tmp
     steps:
-      - name: Install git
+      - name: Install git and make
         run: |
           apt-get update
-          apt-get install -y ca-certificates git
+          apt-get install -y ca-certificates git make
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - name: Run the demo, the linters and the tests
         run: .ci/run
       - name: Pack the logs of failed tests, including those that passed when run again

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: BSD-3-Clause
-# The long test suites, which do not fit into the hour of .ci/run. Each has a runner of its own,
-# because many depend on timing. All seeds are fixed, so that a commit gets the same tests every week.
+# The test suites that do not fit into the 40 minutes of .ci/run. Each has a runner of its own, because
+# many depend on timing. SOAK=fresh draws new seeds every week, and the other seeds are fixed.
 # "make lint LINT=workflow" checks this file with actionlint.
 name: Weekly
 
@@ -18,8 +18,14 @@ jobs:
       fail-fast: false
       matrix:
         make:
+          - check-all
           - check TESTS=mutants
+          - lint ANALYZER_NODES=225000
           - lint LINT=memory
+          - lint LINT=workflow
+          - lint LINT=el9
+          - bench BENCH=commands
+          - bench BENCH=cib
           - demo DEMO=failover
           - demo DEMO=wrong-plug
           - check-debian13
@@ -35,6 +41,8 @@ jobs:
           - soak SOAK=everyday
           - soak SOAK=model
           - soak SOAK=sim
+          - soak SOAK=fresh SECONDS=3600
+          - soak SOAK=unprivileged
           - soak SOAK=memory
           - soak SOAK=cman
           - soak SOAK=pairs SEED=1
@@ -53,6 +61,8 @@ jobs:
     env:
       # A test program that skips itself entirely is a failure.
       TESTS_STRICT: 1
+      # So is a deadline that passes during a stall, which may have exposed a race.
+      TESTS_NO_RERUN: 1
     # The tests need root. Use only runners that are discarded after each job.
     runs-on: ubuntu-24.04
     timeout-minutes: 360
@@ -74,6 +84,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - name: Install the packages
         run: tests/lib/tools/packages.sh --all
       - name: Run the suite
@@ -84,7 +95,7 @@ jobs:
       - name: Warn about a tolerated failure
         if: steps.suite.outcome == 'failure'
         run: echo '::warning::The build on Debian unstable has failed.'
-      - name: Pack the logs of failed tests, including those that passed when run again
+      - name: Pack the logs of failed tests
         if: always()
         run: >-
           tar -czf logs.tar.gz --ignore-failed-read --exclude='*.img'

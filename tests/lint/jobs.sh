@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# jobs.sh: check that .ci/run or the weekly workflow runs every test. Prints TAP.
+# jobs.sh: check that .ci/run or the weekly workflow runs every test, and that CI's cluster scripts
+# stay within their share of its 40 minutes. Prints TAP.
 set -u
 export LC_ALL=C
 cd "$(dirname "$0")/../.." || exit 99
@@ -12,13 +13,13 @@ unset MAKEFLAGS MAKELEVEL SANITIZE
 
 weekly=$(sed -n '/^        make:/,/^    env:/ s/^          - //p' .github/workflows/weekly.yml)
 
-# Print the commands of all jobs. The lint part el9 runs only where micromamba is installed.
+# Print the commands of all jobs.
 commands() {
 	local arguments
 	cat .ci/run
 	while read -ra arguments; do
 		make -n "${arguments[@]}" || return 1
-	done <<< "check-all"$'\n'"lint LINT=el9"$'\n'"$weekly"
+	done <<< "$weekly"
 }
 
 commands_are_known() { all=$(commands); }
@@ -43,7 +44,20 @@ every_soak_has_a_job() {
 	[ $missing = 0 ]
 }
 
+# Five lanes then take about a thousand seconds.
+CORE_BUDGET_S=5000
+core_is_within_its_budget() {
+	local seconds script sum=0
+	while read -r seconds script; do
+		[ -x "tests/integration/cluster/$script" ] || { diag "there is no script $script"; return 1; }
+		sum=$((sum + seconds))
+	done < <(grep '^ *[0-9]' tests/integration/cluster/core.txt)
+	diag "the scripts in core.txt take $sum s, and may take $CORE_BUDGET_S s"
+	((sum > 0 && sum <= CORE_BUDGET_S))
+}
+
 check make_knows_the_target_of_every_job commands_are_known
 check every_test_script_has_a_job every_script_has_a_job
 check every_soak_has_a_job every_soak_has_a_job
+check core_cluster_scripts_are_within_their_budget core_is_within_its_budget
 tap_done
