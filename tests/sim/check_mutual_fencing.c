@@ -79,6 +79,55 @@ static sim_exceptions delay_exceptions(struct sim_world *w, const struct sim_com
 	       EXCEPTION(slow_device, late && !awaited);
 }
 
+/* Return true if the command of `by` is that of an old request, whose agent could not reach the device when
+ * the victim decided on its own command. The victim lacked the disk, and so could not read of that request. */
+static bool link_has_returned(const struct sim_world *w, const struct sim_node *by,
+			      const struct sim_node *victim)
+{
+	const struct sim_command *first = &victim->command[by->index];
+	const struct sim_command *second = &by->command[victim->index];
+
+	return second->by_pacemaker && first->without_disk &&
+	       second->decided_at < first->decided_at &&
+	       by->pacemaker.target[victim->id].blocked_at + w->interval_us >= first->decided_at;
+}
+
+/* Return true if `n` fences without the disk, in a partition that is a majority only because a fenced node has
+ * booted. `other` has the disk, which shows it nothing of that boot. */
+static bool has_unseen_majority(const struct sim_world *w, const struct sim_node *n,
+				const struct sim_node *other)
+{
+	const struct sim_command *own = &n->command[other->index];
+	qd_mask seen = qd_bit(n->id);
+
+	if (!own->by_pacemaker || !own->without_disk || other->command[n->index].without_disk)
+		return false;
+	for_each_node (id, own->members) {
+		if (!other->d.engine.state.peer[id - 1].fenced)
+			seen |= qd_bit(id);
+	}
+	return 2 * qd_count(own->members) > w->setup.nodes && 2 * qd_count(seen) <= w->setup.nodes;
+}
+
+/* Return true if the victim has lost its power since it sent its command, and the daemon of `by` is too new
+ * to know of that command. */
+static bool requester_has_died(const struct sim_node *by, const struct sim_node *victim)
+{
+	const struct sim_command *first = &victim->command[by->index];
+
+	return !victim->on && by->daemon_started > first->decided_at &&
+	       by->power_gen == first->victim_power_gen;
+}
+
+static sim_exceptions known_faults(const struct sim_world *w, const struct sim_node *by,
+				   const struct sim_node *victim)
+{
+	return EXCEPTION(returning_link, link_has_returned(w, by, victim)) |
+	       EXCEPTION(unseen_majority,
+			 has_unseen_majority(w, by, victim) || has_unseen_majority(w, victim, by)) |
+	       EXCEPTION(dead_requester, requester_has_died(by, victim));
+}
+
 /* Nothing excuses two crossing commands after a single fault. */
 static sim_exceptions exceptions_of(struct sim_world *w, const struct sim_node *by,
 				    const struct sim_node *victim)
@@ -89,7 +138,7 @@ static sim_exceptions exceptions_of(struct sim_world *w, const struct sim_node *
 
 	if (sim_has_one_fault(w))
 		return 0;
-	return race_exceptions(w, by, victim) |
+	return race_exceptions(w, by, victim) | known_faults(w, by, victim) |
 	       delay_exceptions(w, in_order ? first : second, in_order ? second : first,
 				by->d.params.fence_delay_ms);
 }

@@ -123,6 +123,19 @@ static const struct sim_node *waiting_node(const struct sim_world *w)
 	return found;
 }
 
+/* Return true if `n` is quorate, but the DC of its partition lacks the disk, the vote and quorum. */
+static bool dc_lacks_quorum(struct sim_world *w, const struct sim_node *n)
+{
+	for_each_node (id, n->co.reported_quorate ? n->co.members : 0) {
+		const struct sim_node *member = sim_by_id(w, id);
+
+		if (sim_is_dc(w, member))
+			return !has_disk(w, member) && !member->co.cast &&
+			       !member->co.reported_quorate;
+	}
+	return false;
+}
+
 void sim_check_takeover(struct sim_world *w)
 {
 	const struct sim_node *n = waiting_node(w);
@@ -130,8 +143,9 @@ void sim_check_takeover(struct sim_world *w)
 	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by)
 		w->goal.waits_since = w->now;
 	if (n && w->now - w->goal.waits_since > TAKEOVER_US)
-		sim_fail(w, "eventual-takeover", n->id,
-			 "could fence and take over, but keeps waiting");
+		sim_fail_unless(
+			w, EXCEPTION(inquorate_dc, !sim_has_one_fault(w) && dc_lacks_quorum(w, n)),
+			"eventual-takeover", n->id, "could fence and take over, but keeps waiting");
 }
 
 bool sim_outcome_is_open(const struct sim_world *w)

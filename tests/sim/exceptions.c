@@ -18,7 +18,8 @@ static const char *const properties[SIM_EXCEPTED] = {
 	"no-early-start",	"no-outdated-start",
 	"one-side-survives",	"stalled-node-is-fenced",
 	"service-runs-once",	"no-early-drop",
-	"fenced-once",
+	"fenced-once",		"eventual-takeover",
+	"members-agree",
 };
 
 static unsigned property_index(const char *name)

@@ -41,7 +41,14 @@
 	X(new_daemon)         \
 	X(no_witness)         \
 	X(stop_policy)        \
-	X(diskless_majority)
+	X(diskless_majority)  \
+	X(returning_link)     \
+	X(unseen_majority)    \
+	X(dead_requester)     \
+	X(missing_notice)     \
+	X(late_rejoin)        \
+	X(inquorate_dc)       \
+	X(forgotten_wait)
 
 #define SIM_EXCEPTION_ENUM(name) SIM_X_##name,
 enum { SIM_EXCEPTION_LIST(SIM_EXCEPTION_ENUM) SIM_EXCEPTIONS };
@@ -53,7 +60,7 @@ typedef uint64_t sim_exceptions;
 #define EXCEPTION(name, condition) ((condition) ? (sim_exceptions)1 << SIM_X_##name : 0)
 
 /* The maximum number of properties that have exceptions. */
-#define SIM_EXCEPTED 18u
+#define SIM_EXCEPTED 20u
 
 /* How many runs have needed an exception to a property, and the lowest of their seeds. */
 struct sim_usage {

@@ -241,6 +241,15 @@ static bool absurd_block(struct sim_world *w, uint32_t slot, uint8_t *bytes)
 	return true;
 }
 
+void sim_disk_overwrite_extension(struct sim_world *w, struct sim_node *n)
+{
+	uint8_t *bytes = sim_disk_slot(w, n->disk, n->id);
+
+	trace_node(w, n, "a stranger writes random bytes behind its payload");
+	random_bytes(w, bytes + QD_STATUS_EXT_OFFSET, SIM_SECTOR - QD_STATUS_EXT_OFFSET);
+	n->extension_lost_at = w->now;
+}
+
 static void slot_overwritten(struct sim_world *w, struct sim_node *n)
 {
 	uint8_t *bytes = sim_disk_slot(w, n->disk, n->id);
@@ -260,8 +269,7 @@ static void slot_overwritten(struct sim_world *w, struct sim_node *n)
 		memmove(bytes, sim_disk_slot(w, n->disk, other), SIM_SECTOR);
 		break;
 	case 3:
-		trace_node(w, n, "a stranger writes random bytes behind its payload");
-		random_bytes(w, bytes + QD_STATUS_EXT_OFFSET, SIM_SECTOR - QD_STATUS_EXT_OFFSET);
+		sim_disk_overwrite_extension(w, n);
 		break;
 	default:
 		if (absurd_block(w, n->id, bytes))

@@ -477,6 +477,9 @@ void sim_votes_reload(struct sim_world *w, struct sim_node *n, sim_set machines,
 /** Make a slot unreadable for this node only, until sim_disk_unblind(). */
 void sim_disk_blind(struct sim_world *w, struct sim_node *n, uint32_t slot);
 
+/** Another program destroys the extension of the node's block, and leaves CMAN's part intact. */
+void sim_disk_overwrite_extension(struct sim_world *w, struct sim_node *n);
+
 /** Let the node read all slots again. */
 void sim_disk_unblind(struct sim_world *w, struct sim_node *n);
 
@@ -709,6 +712,8 @@ void sim_pacemaker_reset(const struct sim_world *w, struct sim_node *n);
 struct qd_pacemaker_facts sim_pacemaker_facts(const struct sim_world *w, const struct sim_node *n);
 /** The node tells its members that it shuts down, so that they do not fence it. */
 void sim_pacemaker_leaves(struct sim_world *w, struct sim_node *n);
+/** Return true if the Pacemaker of `n` is the one that decides for its partition. */
+bool sim_is_dc(struct sim_world *w, const struct sim_node *n);
 /** Return the nodes that the Pacemaker of `n` must fence before it starts a service. */
 qd_mask sim_unclean_nodes(const struct sim_node *n);
 
@@ -716,6 +721,9 @@ qd_mask sim_unclean_nodes(const struct sim_node *n);
 
 /** Return the setup for this seed. With `nodes` 0, the number of nodes is drawn too. */
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes);
+/** Return a scenario's setup of that kind, without randomness or mistakes. It has the guide's cluster.conf, or
+ * else the settings of add-disk. A device takes five seconds, and no machine boots by itself. */
+struct sim_setup sim_real_setup(uint32_t nodes, bool has_cluster_conf);
 /** Change such a setup: one node fails again and again, and is back before the agent has returned. */
 void sim_slow_agents_enable(struct sim_setup *s);
 struct qd_score;

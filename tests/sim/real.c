@@ -163,13 +163,12 @@ void sim_slow_agents_enable(struct sim_setup *s)
 	s->devices_answer_early = false;
 }
 
-struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
+/* Return the setup without the fence devices' timings, the surroundings and the mistakes. */
+static struct sim_setup setup_of(uint32_t nodes, enum style style, uint64_t seed)
 {
-	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };
-	const uint32_t drawn = sizes[sim_rng_range(rng, 0, sizeof(sizes) / sizeof(sizes[0]) - 1)];
-	const enum style style = style_of(sim_rng_chance(rng, 500), seed);
-	const struct qd_params p = params_of(nodes ? nodes : drawn, style, 1);
-	struct sim_setup s = {
+	const struct qd_params p = params_of(nodes, style, 1);
+
+	return (struct sim_setup){
 		.seed = seed,
 		.kind = SIM_REAL,
 		.nodes = p.node_count,
@@ -192,6 +191,26 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 		.daemon_min_ms = 50,
 		.daemon_max_ms = 900,
 	};
+}
+
+struct sim_setup sim_real_setup(uint32_t nodes, bool has_cluster_conf)
+{
+	struct sim_setup s = setup_of(nodes, style_of(has_cluster_conf, 0), 0);
+
+	s.no_randomness = s.gateway_answers = true;
+	s.freezes = nodes == 2;
+	s.boot_min_ms = s.boot_max_ms = 0;
+	s.fence_min_ms = s.fence_max_ms = 5000;
+	s.agent_retry_ms = 20000;
+	return s;
+}
+
+struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)
+{
+	static const uint32_t sizes[] = { 2, 2, 2, 2, 3, 3, 4, 4, 5 };
+	const uint32_t drawn = sizes[sim_rng_range(rng, 0, sizeof(sizes) / sizeof(sizes[0]) - 1)];
+	const enum style style = style_of(sim_rng_chance(rng, 500), seed);
+	struct sim_setup s = setup_of(nodes ? nodes : drawn, style, seed);
 
 	hardware_draw(&s, rng);
 	if (sim_rng_chance(rng, 150))

@@ -179,3 +179,58 @@ SCENARIO(checker_excuses_mark_that_survives_false_fencing)
 	sim_check_event(w);
 	EXPECT(w->node[0].excused, "the exemption has ended although the node has kept its mark");
 }
+
+/* ---- One disk, and one writer for each slot ---- */
+
+/* Wait until both nodes of a split pair are quorate, and expect that only this exception covers that. */
+static void expect_split_brain(struct sim_world *w, sim_exceptions exception)
+{
+	AWAIT(sim_all_quorate(w, 3), 1000);
+	w->setup.refused = exception;
+	sim_check_event(w);
+	sim_expect_violation(w, "no-split-brain");
+}
+
+/* Node 2 is moved to a fresh disk during a split. Node 1 is fenced, which puts that disk into use, and boots
+ * with the old one. Neither node can see the mark of the other. */
+SCENARIO(fenced_node_that_boots_with_the_old_disk_causes_split_brain)
+{
+	struct sim_setup s = sim_traced_default_times(2);
+	struct sim_node *old = &w->node[0], *moved = &w->node[1];
+
+	s.fence_ok_per_mille = 0;
+	sim_stage(w, s);
+	sim_daemon_stop(w, moved);
+	AWAIT(!moved->running, 1000);
+	sim_stage_networks(w, "ab");
+	sim_stage_wait(w, 10000);
+	(void)snprintf(moved->file.label, QD_LABEL_LEN, "%s", sim_disk_labels[1]);
+	sim_daemon_start(w, moved);
+	sim_stage_wait(w, 10000);
+	EXPECT(!moved->co.cast, "the fresh disk votes before node 1 has been fenced");
+	sim_pacemaker_fences(w, moved, old->id);
+	AWAIT(moved->co.reported_quorate, 1000);
+	sim_boot(w, old);
+	expect_split_brain(w, EXCEPTION(other_disk, true));
+}
+
+/* Node 1 is the sole survivor, and keeps quorum under its lease when it loses the disk. Another program then
+ * destroys the extension of its block. Node 2 boots in another network, finds neither a mark nor a lease in
+ * what looks like a block of CMAN, and votes. */
+SCENARIO(foreign_write_that_erases_a_voting_mark_causes_split_brain)
+{
+	struct sim_setup s = sim_traced_default_times(2);
+	struct sim_node *survivor = &w->node[0];
+
+	sim_stage(w, s);
+	sim_power_off(w, &w->node[1], "dies");
+	sim_stage_wait(w, 20000);
+	EXPECT(survivor->leased_until > w->now, "the survivor has no lease");
+	w->setup.fence_ok_per_mille = 0;
+	survivor->hang_until = SIM_NEVER;
+	sim_stage_wait(w, 1000);
+	sim_disk_overwrite_extension(w, survivor);
+	sim_stage_networks(w, "ab");
+	sim_boot(w, &w->node[1]);
+	expect_split_brain(w, EXCEPTION(foreign_write, true));
+}
