@@ -101,6 +101,28 @@ soak_limits_each_exception() {
 		! soak_accepts "$out/one" "${lines[@]/%=*/=1}" && ! soak_accepts "$out/one" "${lines[@]/%=*/=99}"
 }
 
+# fresh_soak_accepts FILE SCRIPT: judge this output of the simulator after sed has edited it.
+fresh_soak_accepts() { sed "$2" "$1" | awk -f tests/sim/soak_fresh.awk qdiskd/doc/proof.txt - >"$out/verdict"; }
+
+fresh_soak_fails_for_any_violation_but_one_of_availability() {
+	local code
+	"$SIM" --seeds 1 --kind calm --keep-going --defect bytes >"$out/one"
+	for code in no-split-brain no-outdated-start slot-ownership vote_lifetime unknown-code; do
+		! fresh_soak_accepts "$out/one" "s/^VIOLATION [^:]*/VIOLATION $code/" || return
+		grep -q "^# FAILED: VIOLATION $code: .*again by: .* --seeds 1 " "$out/verdict" || return
+	done
+	for code in initial-election members-agree eventual-takeover; do
+		fresh_soak_accepts "$out/one" "s/^VIOLATION [^:]*/VIOLATION $code/" || return
+		grep -q "^# VIOLATION $code: .*again by: .* --seeds 1 " "$out/verdict" || return
+	done
+}
+
+fresh_soak_fails_for_a_crash_or_an_unfinished_run() {
+	fresh_run "$out/one" && fresh_soak_accepts "$out/one" '' || return
+	grep -q '^# seeds from [0-9]* on$' "$out/verdict" && ! fresh_soak_accepts "$out/one" '/ seeds, /d' &&
+		! fresh_soak_accepts "$out/one" '1a a worker died by signal 6: sim --seeds 1'
+}
+
 invalid_simulator_options_are_rejected() {
 	local words
 	for words in '' '--seeds x' '--seeds 5-4' '--seeds 1 --kind none' '--seeds 1 --nodes 1' '--seeds 1 --jobs 0' \
@@ -114,7 +136,8 @@ invalid_simulator_options_are_rejected() {
 
 for name in seed_gives_the_same_run_in_every_process parallel_workers_give_the_same_results_as_one lowest_failing_seed_is_reported \
 	printed_command_reproduces_the_violation fresh_seeds_differ_and_end_in_time invalid_simulator_options_are_rejected \
-	refused_exception_fails_in_each_run_that_has_needed_it soak_accepts_only_the_listed_violations soak_limits_each_exception; do
+	refused_exception_fails_in_each_run_that_has_needed_it soak_accepts_only_the_listed_violations soak_limits_each_exception \
+	fresh_soak_fails_for_any_violation_but_one_of_availability fresh_soak_fails_for_a_crash_or_an_unfinished_run; do
 	$name
 	result $? "$name"
 done
