@@ -80,14 +80,16 @@ static sim_exceptions delay_exceptions(struct sim_world *w, const struct sim_com
 }
 
 /* Return true if the command of `by` is that of an old request, whose agent could not reach the device when
- * the victim decided on its own command. The victim lacked the disk, and so could not read of that request. */
+ * the victim decided on its own command. One of them has lacked the disk, so the victim could not read of
+ * that request. */
 static bool link_has_returned(const struct sim_world *w, const struct sim_node *by,
 			      const struct sim_node *victim)
 {
 	const struct sim_command *first = &victim->command[by->index];
 	const struct sim_command *second = &by->command[victim->index];
 
-	return second->by_pacemaker && first->without_disk &&
+	return second->by_pacemaker &&
+	       (first->without_disk || by->standing.diskless_at >= second->decided_at) &&
 	       second->decided_at < first->decided_at &&
 	       by->pacemaker.target[victim->id].blocked_at + w->interval_us >= first->decided_at;
 }
@@ -128,7 +130,16 @@ static sim_exceptions known_faults(const struct sim_world *w, const struct sim_n
 	       EXCEPTION(dead_requester, requester_has_died(by, victim));
 }
 
-/* Nothing excuses two crossing commands after a single fault. */
+/* Return true if a node of a pair fences without the disk, and the device that its peer has switched needs
+ * longer than fence_delay. */
+static bool has_outwaited_device(const struct sim_node *by, const struct sim_node *victim)
+{
+	return qd_count(by->d.params.nodes) == 2 && by->command[victim->index].without_disk &&
+	       victim->command[by->index].by_pacemaker &&
+	       victim->pacemaker.operation_ms > by->d.params.fence_delay_ms;
+}
+
+/* After a single network fault, only a slow device or the return of the link excuses crossing commands. */
 static sim_exceptions exceptions_of(struct sim_world *w, const struct sim_node *by,
 				    const struct sim_node *victim)
 {
@@ -137,7 +148,8 @@ static sim_exceptions exceptions_of(struct sim_world *w, const struct sim_node *
 	const bool in_order = first->decided_at <= second->decided_at;
 
 	if (sim_has_one_fault(w))
-		return 0;
+		return EXCEPTION(slow_device, has_outwaited_device(by, victim)) |
+		       EXCEPTION(returning_link, link_has_returned(w, by, victim));
 	return race_exceptions(w, by, victim) | known_faults(w, by, victim) |
 	       delay_exceptions(w, in_order ? first : second, in_order ? second : first,
 				by->d.params.fence_delay_ms);
@@ -166,8 +178,10 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 	};
 	if (!acts_at)
 		return;
-	if (first->acts_at > w->now)
-		sim_fail_unless(w, exceptions_of(w, by, victim), "no-mutual-fencing", by->id,
+	if (first->acts_at > w->now) {
+		w->goal.crossed = exceptions_of(w, by, victim);
+		sim_fail_unless(w, w->goal.crossed, "no-mutual-fencing", by->id,
 				"fences a node that is fencing it");
+	}
 	sim_check_power_loss(w, victim);
 }

@@ -28,7 +28,7 @@ void sim_check_power_loss(struct sim_world *w, const struct sim_node *n)
 
 	goal->reset |= qd_bit(n->id);
 	if ((goal->reset & goal->side) && (goal->reset & ~goal->side))
-		sim_fail_unless(w, EXCEPTION(false_success, device_has_lied(w)),
+		sim_fail_unless(w, EXCEPTION(false_success, device_has_lied(w)) | goal->crossed,
 				"one-side-survives", n->id,
 				"both sides of one split have lost a node");
 	if (goal->all_survive)

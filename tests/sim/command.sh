@@ -84,13 +84,10 @@ refused_exception_fails_in_each_run_that_has_needed_it() {
 # soak_accepts FILE LINE...: judge this output of the simulator by a soak.txt with these lines.
 soak_accepts() { awk -v campaign=x -f tests/sim/soak.awk <(printf '%s\n' '' "${@:2}") "$1" >/dev/null; }
 
-soak_accepts_only_the_listed_violations() {
-	local line='seed x 1 encoding-round-trip a defect'
+soak_accepts_no_violation() {
 	"$SIM" --seeds 1 --kind calm --keep-going >"$out/one"
 	"$SIM" --seeds 1 --kind calm --keep-going --defect bytes >"$out/two"
-	soak_accepts "$out/one" && soak_accepts "$out/two" "$line" || return
-	! soak_accepts "$out/two" "${line/1/2}" && ! soak_accepts "$out/two" "${line/x/y}" &&
-		! soak_accepts "$out/one" "$line" && ! soak_accepts /dev/null
+	soak_accepts "$out/one" && ! soak_accepts "$out/two" && ! soak_accepts /dev/null
 }
 
 soak_limits_each_exception() {
@@ -136,7 +133,7 @@ invalid_simulator_options_are_rejected() {
 
 for name in seed_gives_the_same_run_in_every_process parallel_workers_give_the_same_results_as_one lowest_failing_seed_is_reported \
 	printed_command_reproduces_the_violation fresh_seeds_differ_and_end_in_time invalid_simulator_options_are_rejected \
-	refused_exception_fails_in_each_run_that_has_needed_it soak_accepts_only_the_listed_violations soak_limits_each_exception \
+	refused_exception_fails_in_each_run_that_has_needed_it soak_accepts_no_violation soak_limits_each_exception \
 	fresh_soak_fails_for_any_violation_but_one_of_availability fresh_soak_fails_for_a_crash_or_an_unfinished_run; do
 	$name
 	result $? "$name"

@@ -8,8 +8,6 @@ function fail(reason) {
 }
 
 NR == FNR {
-	if ($1 == "seed" && $2 == campaign)
-		known[$3 " " $4 ":"] = 1
 	for (i = 4; $1 == "usual" && i <= NF; i++) {
 		if (split($i, item, "=") == 2 && item[1] == campaign)
 			usual[$2 " " $3] = item[2]
@@ -20,12 +18,8 @@ NR == FNR {
 # The next line is the command that repeats the run.
 $1 == "VIOLATION" {
 	violation = $0
-	property = $2
 	getline
-	if (($3 " " property) in known)
-		delete known[$3 " " property]
-	else
-		fail(violation "; again by: " $0)
+	fail(violation "; again by: " $0)
 }
 
 $1 == "exception" {
@@ -50,7 +44,5 @@ END {
 		if (runs[name] > 2 * usual[name] + 5 || usual[name] > 2 * runs[name] + 5)
 			fail(name " was needed in " (runs[name] + 0) " runs instead of " usual[name])
 	}
-	for (line in known)
-		fail("seed " line " was not found; if it is gone, remove its line from soak.txt")
 	exit failed
 }
