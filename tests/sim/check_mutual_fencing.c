@@ -94,8 +94,8 @@ static bool link_has_returned(const struct sim_world *w, const struct sim_node *
 	       by->pacemaker.target[victim->id].blocked_at + w->interval_us >= first->decided_at;
 }
 
-/* Return true if `n` fences without the disk, in a partition that is a majority only because a fenced node has
- * booted. `other` has the disk, which shows it nothing of that boot. */
+/* Return true if `n` fences without the disk, in a partition that is a majority only because a node has booted.
+ * `other` has the disk, which shows that node as fenced, or has had no heartbeat from it since the boot. */
 static bool has_unseen_majority(const struct sim_world *w, const struct sim_node *n,
 				const struct sim_node *other)
 {
@@ -105,7 +105,8 @@ static bool has_unseen_majority(const struct sim_world *w, const struct sim_node
 	if (!own->by_pacemaker || !own->without_disk || other->command[n->index].without_disk)
 		return false;
 	for_each_node (id, own->members) {
-		if (!other->d.engine.state.peer[id - 1].fenced)
+		if (!other->d.engine.state.peer[id - 1].fenced &&
+		    w->storage.completed[id] > w->node[id - 1].base_sim)
 			seen |= qd_bit(id);
 	}
 	return 2 * qd_count(own->members) > w->setup.nodes && 2 * qd_count(seen) <= w->setup.nodes;

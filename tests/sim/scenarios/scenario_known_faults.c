@@ -96,8 +96,27 @@ SCENARIO(known_fault_booted_node_completes_a_majority_that_fences_back)
 	sim_expect_violation(w, "no-mutual-fencing");
 }
 
+/* Nodes 1 and 3 lose the disk and their link to node 2, and node 1 dies before they can fence. Node 2 gives
+ * that majority its time, and then fences both. Node 1 boots just then, and the majority fences node 2. */
+SCENARIO(known_fault_majority_that_forms_again_too_late_fences_back)
+{
+	struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ false);
+
+	s.disk_in_group_0 = true;
+	s.refused = EXCEPTION(unseen_majority, true);
+	cluster_start(w, s);
+	plug(w, qd_bit(1) | qd_bit(3), 1);
+	sim_stage_wait(w, s.token_ms + s.consensus_ms - 1000);
+	sim_power_off(w, &w->node[0], "dies");
+	AWAIT(command_is_under_way(w, 2, 3), STEP_US);
+	sim_boot(w, &w->node[0]);
+	sim_stage_wait(w, 5000);
+	sim_expect_violation(w, "no-mutual-fencing");
+}
+
 /* The daemon of node 2 is killed, and node 1 fences that node. The next daemon reads its eviction, and would
- * wait before it fences, but it restarts too, which loses that knowledge. Node 1 then dies, and node 2 fences it, although it is about to lose its own power. */
+ * wait before it fences, but it restarts too, which loses that knowledge. Node 1 then dies, and node 2
+ * fences it, although it is about to lose its own power. */
 SCENARIO(known_fault_restarted_daemon_fences_its_dead_requester)
 {
 	struct sim_setup s = sim_traced_default_times(2);
