@@ -41,8 +41,10 @@ in_container() { on debian : setpriv --bounding-set -sys_admin --inh-caps -sys_a
 without_loop() { on debian 'mount -t tmpfs dev /dev && mknod -m 666 /dev/null c 1 3' "$@"; }
 # The user may be unable to reach the source tree, so the tools are copied.
 as_user() { # TOOL ARGUMENT...
-	on debian "install '$top'/tests/lib/tools/* /usr/bin; rm -f /usr/bin/sudo" \
-		setpriv --reuid 65534 "/usr/bin/${1##*/}" "${@:2}"
+	local copy=/usr/src/qdisk/tests # that user may be unable to enter the source tree
+	on debian "install -D -t $copy/lib/tools '$top'/tests/lib/tools/*
+		install -D -t $copy/lint '$top/tests/lint/versions'; rm -f /usr/bin/sudo" \
+		setpriv --reuid 65534 "$copy/lib/tools/${1##*/}" "${@:2}"
 }
 
 is_refused() { # WHERE REASON MAKE_ARGUMENT...
