@@ -358,6 +358,7 @@ define lint_text
 	$(Q)mkdir -p $B && $(lint_files) shell $B/scriptlets >$B/scripts
 	$(Q)xargs -P $(cores) -n 8 shellcheck -x <$B/scripts
 	$(Q)mandoc -T lint -W warning $(sort $(wildcard man/*))
+	$(Q)$(run) $(quiet) $(check_jobs)
 endef
 # Debian has no package of actionlint. Unless it is installed, micromamba fetches it.
 actionlint_path = PATH="$$PATH:$(CURDIR)/build/actionlint/bin"

@@ -90,7 +90,8 @@ $T/cluster/libcman_client $T/cluster/libcman_limits: $T/cluster/%: tests/integra
 check_unit := $(unit_programs) $(if $(SANITIZE),,tests/unit/engine/undefined.sh)
 # These test the judges of the other tests.
 check_judges := tests/lib/tools/rerun_test.sh tests/lib/tools/run_test.sh tests/lib/rig/split_brain_check_test.sh
-check_text := $(patsubst %,tests/lint/%.sh,docs layers clients libc jobs)
+check_text := $(patsubst %,tests/lint/%.sh,docs layers clients libc)
+check_jobs := tests/lint/jobs.sh
 # These check the tools that only other tests use.
 check_upkeep := $(patsubst %,tests/lint/%.sh,page_edit bench_report mutants)
 short_sim := $T/sim-check $T/model-check
@@ -199,7 +200,7 @@ check-all:
 	$(Q)$(build) tests
 	$(Q)$(build) tests FUZZ=1
 	$(Q)$(as_root) $(run) $(quiet) \
-		$(pairs) $(check_unit) $(check_text) $(check_judges) $(check_upkeep) $(check_device) $(check_heuristics) \
+		$(pairs) $(check_unit) $(check_text) $(check_jobs) $(check_judges) $(check_upkeep) $(check_device) $(check_heuristics) \
 		-j 1 $(check_sim) $(check_model) $(check_fuzz) $(check_elsewhere) $(check_alone) \
 		$(lanes) $(check_long) $(filter-out $(check_long) $(check_alone) $(check_only_long),$(check_cluster)) $(check_cman)
 
