@@ -337,9 +337,9 @@ define lint_c
 	$(lint_c-tests)
 endef
 # Tests replace functions at link time, which misleads cppcheck's analysis across files. They may include
-# the source file that they test. The path-sensitive analyzer is left out, to save time.
+# the source file that they test, and call system(). The path-sensitive analyzer is left out, to save time.
 cppcheck_tests = $(cppcheck) $(test_macros) $(addprefix --suppress=ctu,nullpointer uninitvar ArrayIndex)
-tidy_tests = $(clang_tidy) '--checks=-clang-analyzer-*,-bugprone-suspicious-include'
+tidy_tests = $(clang_tidy) '--checks=-clang-analyzer-*,-bugprone-suspicious-include,-bugprone-command-processor'
 define lint_c-tests
 	$(Q)$(lint_files) --check
 	$(Q)$(cppcheck_tests) $(filter-out tests/model/%.h,$(test_c_files))

@@ -70,6 +70,7 @@ static void lockstep_event_ends(void)
 
 	if (saved.top + NODES > capacity) {
 		capacity = 2 * capacity + 1024;
+		/* NOLINTNEXTLINE(bugprone-suspicious-realloc-usage): Uerror() exits */
 		stack_of_nodes = realloc(stack_of_nodes, capacity * NODE_BYTES);
 		if (!stack_of_nodes)
 			Uerror("out of memory");
