@@ -44,8 +44,8 @@ every_soak_has_a_job() {
 	[ $missing = 0 ]
 }
 
-# Five lanes then take about a thousand seconds.
-CORE_BUDGET_S=5000
+# Five lanes then take 800 seconds.
+CORE_BUDGET_S=4000
 core_is_within_its_budget() {
 	local seconds script sum=0
 	while read -r seconds script; do
