@@ -375,7 +375,9 @@ int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, si
 	struct clusterconf_element *root;
 	bool good;
 
-	all = (struct reading){ .cc = &cc, .cluster = "" };
+	memset(r, 0, sizeof(*r)); /* a compound literal may be built on the stack */
+	r->cc = &cc;
+	r->cluster = "";
 	if (!read_lines(r, text))
 		return -EINVAL;
 	qsort(r->pair, r->count, sizeof(r->pair[0]), compare);
