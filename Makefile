@@ -328,7 +328,7 @@ cppcheck = cppcheck -j $(cores) --quiet --language=c --error-exitcode=1 --inline
 	--enable=warning,performance,portability -Iinclude -Iqdiskd -Icman-shim -D_GNU_SOURCE
 clang_tidy = 2>/dev/null xargs -P $(cores) -n 12 clang-tidy-$(CLANG_VERSION) --quiet --config-file=tests/lint/clang-tidy.yaml \
 	$(addprefix --extra-arg=,-std=gnu23 $(all_cppflags))
-# How many states of a function the analyzer explores. Its default, 225000, takes ten times as long.
+# How many states of a function the analyzer explores. Its default, 225000, takes many times as long.
 ANALYZER_NODES := 20000
 define lint_c
 	$(Q)$(cppcheck) $(c_files)

@@ -216,6 +216,7 @@ run() {
 	sed -i "s/\$/ $why/" "$RIG_ST/result"
 	for n in $faulty $target; do node_thaw "$n"; done
 	lun_release
+	! has_disk || assert_no_split_brain
 }
 
 # run_failed COMMAND

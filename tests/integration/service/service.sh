@@ -157,19 +157,28 @@ are_intended() {
 	for count in $3; do [[ " ${intended%%:*} " == *" $count "* ]] || return 1; done
 }
 
-# unfinished_kind KIND CASE: print the kind of the run that has no result, preferring that with the disk.
-unfinished_kind() { if [ -z "$(result "$1" "$2")" ]; then echo "$1"; else control_of "$1"; fi; }
+# late_kind KIND CASE: print the kind of the control if only that has no result, and otherwise KIND.
+late_kind() {
+	if [[ -n $(result "$1" "$2") && -z $(result "$(control_of "$1")" "$2") ]]; then control_of "$1"; else echo "$1"; fi
+}
 
-# late NAME KIND CASE: this test has failed in its setup, or has missed a deadline. It is reported
-# after all other tests, because its rerun would discard the failures that are not yet reported.
+# is_harmless KIND CASE: succeed unless one of the run's COUNTS is above zero, whatever its control has done.
+is_harmless() {
+	local counts
+	counts=$(result "$1" "$2")
+	[[ -z $counts || $counts == '0 0 0 0 0 '* ]] || { diag "$2: $1: $(describe "$counts")"; return 1; }
+}
+
+# late NAME KIND CASE: this test has failed in the setup of a run, or has missed a deadline. Unless that
+# is final, it is reported after all other tests, because its rerun would discard their failures.
 late() {
 	local stall_ms
-	stall_ms=$(sed -n 's/^stall //p' "$results/$3.$2.log")
-	if ! is_stall "${stall_ms:-0}"; then
+	stall_ms=$(sed -n 's/^stall //p' "$results/$3.$(late_kind "$2" "$3").log")
+	if is_harmless "$2" "$3" && is_stall "${stall_ms:-0}"; then
+		late_tests+=("$1") late_stalls+=("$stall_ms")
+	else
 		not_ok "$1"
-		return
 	fi
-	late_tests+=("$1") late_stalls+=("$stall_ms")
 }
 
 late_tests_report() {
@@ -183,7 +192,7 @@ late_tests_report() {
 # compare KIND CASE: report whether the case is no worse with this kind of cluster.
 compare() {
 	local name="$2 is no worse with $1" found expected
-	has_results "$1" "$2" || { late "$name" "$(unfinished_kind "$@")" "$2"; return; }
+	has_results "$1" "$2" || { late "$name" "$1" "$2"; return; }
 	found=$(shortcomings "$1" "$2" | xargs)
 	expected=$(expected_failure "$2")
 	if [ -n "$found" ] && are_intended "$1" "$2" "$found"; then

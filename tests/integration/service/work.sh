@@ -148,6 +148,7 @@ run() {
 		fencings_expect "$since" "$since_ms"
 	done
 	kill "$watcher"
+	! has_disk || assert_no_split_brain
 	if has_disk && explanation_check; then echo "why agrees"; fi
 }
 

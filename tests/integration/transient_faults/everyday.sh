@@ -84,7 +84,7 @@ everybody_in() {
 # with the fault; see cost.inc. The arguments "master", "follower" and "all" are replaced by the
 # nodes that currently have that role.
 #
-# As with a scenario, only a failed setup or a missed deadline can be repeated; see row_judge.
+# As with a scenario, only a disturbance that has gone wrong or a missed deadline can be repeated; see row_judge.
 row() {
 	local name=$1 n
 	# shellcheck disable=SC2053	# a pattern is intended
@@ -99,7 +99,7 @@ row() {
 		return
 	fi
 	scenario_save everyday
-	[ "$VERDICT" != busy ] || ! may_be_repeated "$COST_SINCE" || retry_alone "$name: $WHY"
+	[ "$VERDICT" != busy ] || ! may_be_repeated 0 || retry_alone "$name: $WHY"
 	not_ok "$name"
 	for n in $UP; do node_off "$n" || node_power_cut "$n"; done
 }
@@ -140,7 +140,7 @@ roles() {
 # machine was late by more than one interval, and the fault was not seen or the nodes were slow to agree.
 row_judge() {
 	WHY=$(cost_beyond "$1" "$2" | paste -s -d , | sed 's/,/, /g')
-	if ! no_harm_since "$COST_SINCE"; then
+	if ! no_harm_since 0; then
 		WHY="there was harm"
 	elif [ -z "$WHY" ] && [ -n "$SEEN" ]; then
 		VERDICT=ok

@@ -37,18 +37,20 @@ service_never_ran_twice() {
 		END { exit twice }'
 }
 
-# no_running_node_was_reset SINCE: succeed if only the test's own power cuts have stopped a node, and no
-# fence device is about to stop one. The rig cannot tell whether such a node was healthy.
+# no_running_node_was_reset: succeed if only the test's own power cuts have stopped a node of this rig, and
+# no fence device is about to stop one. The rig cannot tell whether such a node was healthy. Earlier
+# scenarios count too, because a reset that they have not noticed makes a later one miss its deadline.
 no_running_node_was_reset() {
-	sort -n "$RIG_ST/events" | awk -v since="$1" '
+	sort -n "$RIG_ST/events" | awk '
 		$3 == "boot" { runs[$2] = 1 }
-		($3 == "death" || $4 == "asked") && runs[$2] && $1 >= since && !told[$2]++ {
-			print "# " $2 " was reset while it ran"
+		($3 == "death" || $4 == "asked") && runs[$2] && !told[$2]++ {
+			print "# " $2 " was reset while it ran, so the test is not repeated"
 			reset = 1
 		}
 		$3 == "death" || ($3 == "power" && $4 == "cut") { runs[$2] = 0 }
 		END { exit reset }'
 }
 
-# may_be_repeated SINCE: succeed if repeating a test that has failed cannot hide harm since that time.
-may_be_repeated() { no_harm_since "$1" && no_running_node_was_reset "$1"; }
+# may_be_repeated SINCE: succeed if repeating a test that has failed cannot hide harm. SINCE is the time of
+# the last call of no_harm_since.
+may_be_repeated() { no_harm_since "$1" && no_running_node_was_reset; }

@@ -31,7 +31,7 @@ scenario() {
 	else
 		# Print the details first: the runner takes the lines before a failure as its reason.
 		scenario_save "$1"
-		[ $status != "$DEADLINE_PASSED" ] || ! no_running_node_was_reset "$from" || retry_if_stalled "$1" "$LATE_MS"
+		[ $status != "$DEADLINE_PASSED" ] || ! no_running_node_was_reset || retry_if_stalled "$1" "$LATE_MS"
 		not_ok "$1"
 		scenario_reset
 	fi

@@ -82,6 +82,14 @@ check later_deadline_does_not_repeat_earlier_harm counts "0 passed, 2 failed, 0 
 	twice() { [ $attempt = 2 ] || mark n2 web start; }; late() { [ $attempt = 2 ] || await 0 false; }
 	scenario twice; scenario late; tap_done'
 
+check reset_in_an_earlier_scenario_makes_a_missed_deadline_final counts "1 passed, 1 failed, 0 skipped" "$pair"'
+	reset() { [ $attempt = 2 ] || mark n2 death power; }; late() { [ $attempt = 2 ] || await 0 false; }
+	scenario reset; scenario late; tap_done'
+check expected_harm_excuses_only_its_own_kind_and_scenario counts "2 passed, 2 failed, 0 skipped" "$pair"'
+	stalls=(5 5 5 5); twice() { mark n2 web start; }; mounted() { record n2 mounts mounted; }
+	HARM_EXPECTED=service scenario twice; scenario true; scenario twice
+	HARM_EXPECTED=service scenario mounted; tap_done'
+
 # The real watcher is stopped, as the whole machine would be, until it has measured that.
 check real_stall_is_measured counts "$REPEATED" "$pair"'
 	. "$RIG_DIR/stalls.sh"
@@ -110,15 +118,17 @@ chmod 755 "$dir/bin/xargs"
 ln -s /bin/false "$dir/bin/pacemakerd"
 for tool in fence_ipmilan ipmi_sim ipmitool busybox nft; do cp -P "$dir/bin/pacemakerd" "$dir/bin/$tool"; done
 
-# comparison NAME SUMMARY LINE...: the first run with the disk has this log; see observe.sh.
+# comparison NAME SUMMARY LINE...: the first run with the disk has this log; see observe.sh. If
+# $control is set, it is the log of the first run without the disk.
 comparison() {
 	is_privileged || { skip "$1" "$NEEDS_PRIVILEGES"; return; }
 	printf '%s\n' "${@:3}" > "$dir/first.log"
+	printf '%b\n' "${control:-result 0 0 0 0 0 9.0 0.0 - -}" > "$dir/control.log"
 	check "$1" counts "$2" "
 		export PATH=$dir/bin:\$PATH SERVICE_KINDS=add SERVICE_RESULTS=\$(mktemp -d -p '$dir')
 		at=\$SERVICE_RESULTS/cable:1:2:2:fast
 		echo 'result 0 0 0 0 0 9.0 0.0 - true' | tee \$at.none.log > \$at.add.log
-		[ \$attempt = 2 ] || cp '$dir/first.log' \$at.add.log
+		[ \$attempt = 2 ] || { cp '$dir/first.log' \$at.add.log; cp '$dir/control.log' \$at.none.log; }
 		exec '$here/../../integration/service/service.sh' cable:1:2:2:fast"
 }
 
@@ -133,4 +143,9 @@ comparison late_case_without_a_stall_is_final "$FINAL" 'stall 5' 'result 0 0 0 0
 comparison late_case_is_repeated "$REPEATED" 'stall 1000' 'result 0 0 0 0 0 99.0 0.0 - true'
 comparison case_without_a_result_is_repeated "$REPEATED" 'failed: await' 'stall 1000'
 comparison case_without_a_result_after_harm_is_final "0 passed, 2 failed, 0 skipped" 'failed: await'
+control='failed: await\nstall 1000'
+comparison control_without_a_result_is_repeated "$REPEATED" 'stall 5' 'result 0 0 0 0 0 9.0 0.0 - true'
+comparison control_without_a_result_does_not_repeat_harm "$FINAL" 'stall 1000' 'result 0 1 0 0 0 9.0 0.0 - true'
+control='result 0 0 0 1 0 9.0 0.0 - -'
+comparison late_case_with_the_same_reset_as_its_control_is_final "$FINAL" 'stall 1000' 'result 0 0 0 1 0 99.0 0.0 - true'
 tap_done

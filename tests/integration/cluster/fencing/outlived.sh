@@ -118,11 +118,12 @@ overlap_is_measured() {
 
 scenario_reset() { :; }
 
-# Under "stop", the vote cannot wait for the fencing. A wrong plug then lets the service start while the
-# old node still stops it, as without a quorum disk; see "stop-policy" in tests/sim/exceptions.txt.
+# With a wrong plug, the old node resets itself only when it learns of the false success. Under "stop", or
+# while it is still a member, no withheld vote keeps Pacemaker from starting the service before that.
+# Without a quorum disk, the service would go on running twice.
+overlapping_scenario() { HARM_EXPECTED=service scenario "$1"; }
+
 cluster_prepare() {
-	HARM_EXPECTED=
-	[ "$2" != stop ] || HARM_EXPECTED=service
 	cluster_replace "$kind" "$1" 2
 	property_set no-quorum-policy "$2"
 	stop_is_slow
@@ -131,14 +132,14 @@ cluster_prepare() {
 
 for kind in $KINDS; do
 	cluster_prepare 3 stop
-	scenario node_with_a_wrong_plug_resets_itself_and_the_device_is_named
-	for ((round = 0; round < ${ROUNDS:-0}; round++)); do scenario overlap_is_measured; done
+	overlapping_scenario node_with_a_wrong_plug_resets_itself_and_the_device_is_named
+	for ((round = 0; round < ${ROUNDS:-0}; round++)); do overlapping_scenario overlap_is_measured; done
 	scenario problem_outlasts_a_restart_and_ends_with_a_real_fencing
 	long_or_skip scenarios_with_2_and_4_nodes || continue
 	cluster_prepare 2 freeze
 	scenario node_with_a_wrong_plug_resets_itself_and_the_device_is_named
 	cluster_prepare 2 freeze
-	scenario node_whose_pacemaker_crashes_just_after_the_start_resets_itself
+	overlapping_scenario node_whose_pacemaker_crashes_just_after_the_start_resets_itself
 	cluster_prepare 4 stop
 	scenario master_that_is_still_a_member_resets_itself
 	has_cluster_conf || scenario problem_ends_when_the_device_is_changed
