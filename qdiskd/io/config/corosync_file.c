@@ -367,14 +367,15 @@ static int compare(const void *a, const void *b)
 
 int clusterconf_corosync_file(char *text, struct qd_config *ret, char *error, size_t error_size)
 {
-	struct clusterconf cc = { .file = CLUSTERCONF_COROSYNC_FILE,
-				  .config = ret,
-				  .error = error,
-				  .error_size = error_size };
 	static struct reading all, *const r = &all; /* large */
+	static struct clusterconf cc;		    /* `all` points to it */
 	struct clusterconf_element *root;
 	bool good;
 
+	cc = (struct clusterconf){ .file = CLUSTERCONF_COROSYNC_FILE,
+				   .config = ret,
+				   .error = error,
+				   .error_size = error_size };
 	memset(r, 0, sizeof(*r)); /* a compound literal may be built on the stack */
 	r->cc = &cc;
 	r->cluster = "";
