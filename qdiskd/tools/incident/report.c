@@ -138,8 +138,8 @@ static void cycles_show(FILE *out, const struct report *r)
 		if (!lines)
 			continue;
 		(void)tool_cycles_show(id, tool_area_slot(r->area, 1), r->area->slots, lines);
-		clearerr(lines); /* truncation is harmless */
 		(void)fseek(lines, 0, SEEK_SET);
+		clearerr(lines); /* truncation is harmless */
 		log_show(out, "The last cycles", timeline_node_name(r->timeline, id, name), lines);
 		(void)fclose(lines);
 	}
