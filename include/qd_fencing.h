@@ -200,6 +200,8 @@ struct qd_fence_order {
 	enum qd_fence_task task;
 	bool has_quorum; /* see qd_fences_with_quorum(); sbd and watchdogs prove nothing without it */
 	bool answers_early; /* a vote waits for the result, so QD_FENCE_TASK_ANSWERED is wanted */
+	/* Pacemaker does not want the node fenced, so the task must not switch it on if it finds it off. */
+	bool keeps_off;
 };
 
 /** How far the fencing of a node's current incarnation is, or why fence_qdisk may not begin one. */

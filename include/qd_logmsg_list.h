@@ -310,4 +310,6 @@ REASON(NETWORK_WAIT,
        "all nodes have lost their links; waiting for the network to return before one fences another")
 /* See qdiskd/core/protocol/fence_first.c. */
 REASON(FENCE_FIRST, "a lost node may still run services, so it is fenced first")
+REASON(UNFENCEABLE,
+       "a lost node may still run services, and cannot be fenced; stop it, or repair the network")
 #endif

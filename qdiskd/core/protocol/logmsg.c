@@ -95,6 +95,7 @@ const char *qd_vote_reason_code(enum qd_vote_reason reason)
 		[QD_REASON_STARTUP_WAIT] = "startup-wait",
 		[QD_REASON_NETWORK_WAIT] = "network-wait",
 		[QD_REASON_FENCE_FIRST] = "fencing-first",
+		[QD_REASON_UNFENCEABLE] = "lost-node-cannot-be-fenced",
 	};
 
 	return reason < QD_REASON_COUNT ? codes[reason] : "unknown";

@@ -39,7 +39,8 @@
 	X(cib_exceeds) \
 	X(operation_limit_ms) \
 	X(shortest_timeout_ms) \
-	X(has_dates)
+	X(has_dates) \
+	X(recovery)
 /* clang-format on */
 
 void survey_format(const struct survey *survey, char *ret_text, size_t size)

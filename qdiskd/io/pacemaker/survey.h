@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 
+#include "cib_recovery.h"
 #include "output.h"
 #include "io/system/runner.h"
 
@@ -38,6 +39,7 @@ struct survey {
 	bool device_delayed;	    /* a fence device in the CIB file has a delay */
 	bool delayed_by_priority;   /* so has priority-fencing-delay */
 	bool only_fence_qdisk;	    /* that agent is the only means of fencing in the CIB file */
+	enum cib_recovery recovery; /* known only with SURVEY_RUNNING */
 	enum cib_limit cib_exceeds; /* the CIB file cannot be read because of this limit */
 	/* The longest time that a fencing operation may take, and the time before which none times out.
 	 * Both are 0 if the CIB file cannot be read. */
