@@ -12,6 +12,8 @@
  *   5. Publish the state.
  *
  * A membership change, or a request from the protocol, starts an immediate cycle between two ticks.
+ * The notice of a fencing cannot wait for a cycle, so it is written without a read, and a node that may
+ * be the victim polls for it: it reads without a write.
  *
  * The engine never blocks. It starts each I/O through struct qd_engine_ops, and its caller reports the
  * completion by calling a function in this header. qdiskd implements the operations with corosync,
@@ -170,7 +172,8 @@ struct qd_engine {
 
 	/* The current cycle. */
 	enum qd_engine_phase phase;
-	bool tick; /* the cycle began at a tick and is not late */
+	bool tick;  /* the cycle began at a tick and is not late */
+	bool polls; /* it is only a poll */
 	/* A tick arrived when this cycle was less than one interval old. The cycle for that tick
 	 * starts as soon as this one ends. */
 	bool tick_pending;

@@ -25,11 +25,15 @@
  * fence_qdisk is at work on the peer, so that it is fenced only once. Nothing that the machine waits
  * for ever waits for it: fence_qdisk runs the methods itself unless they are already running.
  *
+ * With quorum, a request would race Pacemaker's controller. The operation against a lost node then only
+ * follows the controller's, and that against a member waits while the scheduler is asked to fence it.
+ *
  * The machine consists of these files in qdiskd/core/protocol/:
  *
  *   fence_state.c      the transitions
  *   fence_life.c       whether the peer has returned, and so which news counts
  *   fence_decision.c   whether and when an operation begins
+ *   fence_controller.c when it is left to Pacemaker's controller
  *   fence_request.c    the answer to fence_qdisk
  *   fence_confirm.c    for which peers this node waits, and which confirmations it accepts
  *   fence.c            what a result means, and when to retry
@@ -81,6 +85,9 @@ struct qd_fence_op {
 		bool precedes_vote;
 		bool second_hand; /* see qd_needs_first_hand_news() */
 		bool joined;	  /* it waits for an operation of Pacemaker or fence_qdisk */
+		/* Since when it waits for the scheduler to fence a member, and how it has prompted that. */
+		uint64_t handed_over_ms;
+		bool has_killed, terminates;
 		bool methods_tried, pacemaker_tried;
 		bool failed;	/* one of these means has failed */
 		bool abandoned; /* it is left to another node, and starts no further task */
@@ -151,9 +158,10 @@ struct qd_fence_means {
 	/* Pacemaker is running, and has been surveyed since the last membership and the last news. */
 	bool current;
 	bool needs_quorum; /* it is running, and its controller fences no node without quorum */
-	/* Its controller requests the fencing of a lost node as soon as it has quorum, with no delay. */
-	bool controller_fences;
-	qd_mask unclean; /* the nodes that the controller does not know to be down */
+	bool controller_fences; /* it may be running, so that with quorum its controller decides */
+	qd_mask spared;		/* with `joined`: the nodes that it shows as cleanly stopped */
+	uint32_t dc;		/* the ID of its DC; 0 if that is unknown */
+	qd_mask unclean;	/* the nodes that the controller does not know to be down */
 };
 
 /** What Pacemaker's fencer can report about a node, regardless of the requester. */

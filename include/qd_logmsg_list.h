@@ -170,6 +170,13 @@ LOGMSG(PROVEN_DIED, WARNING, "corosync-died",
 LOGMSG(FENCE_START, WARNING, "fencing-decided", "fencing node %N (attempt %A), because %F")
 LOGMSG(FENCE_JOINED, NOTICE, NULL,
        "fence %N: Pacemaker is already fencing the node; waiting for the result")
+LOGMSG(FENCE_TERMINATE, NOTICE, NULL,
+       "fence %N: asking Pacemaker's scheduler, with the node attribute terminate")
+LOGMSG(FENCE_DC, NOTICE, NULL,
+       "fence %N: it is Pacemaker's DC, so its corosync is stopped, and the next DC fences it")
+LOGMSG(FENCE_BY_NOTICE, WARNING, NULL,
+       "fence %N: its fence device has reported a false success before, so the node is told to "
+       "reset itself")
 LOGMSG(FENCE_HEARD, NOTICE, NULL,
        "fence %N: Pacemaker has fenced the node since its last heartbeat")
 LOGMSG(FENCE_REPORTED, NOTICE, "fence-reported",

@@ -55,6 +55,9 @@ struct qd_prober {
 	uint32_t race_pause_ms; /* from then until the next login; 0 before the first of a race */
 
 	uint64_t begun_ms; /* when the probes for the ranking last began */
+
+	qd_mask known;	       /* the nodes that Pacemaker last showed as online or unclean */
+	uint64_t listening_ms; /* the qd_fencer_view.listening_ms for which that holds */
 };
 
 /** The latest that is known about the local Pacemaker. Without Pacemaker, all members are zero. */

@@ -74,14 +74,6 @@ static enum status_suspension suspension_of(const struct daemon *d)
 	return STATUS_NOT_SUSPENDED;
 }
 
-/* A daemon that has just started must not vote before it knows the policy. */
-static bool fences_first(const struct survey *survey)
-{
-	if (survey->state == SURVEY_PENDING)
-		return true;
-	return survey->cluster.freezes && !survey->needs_quorum && !survey->may_leave_running;
-}
-
 /* The shutdown record cannot be corrected, so it must not claim a Pacemaker that has just stopped. */
 static bool pacemaker_may_run(const struct daemon *d)
 {
@@ -120,13 +112,13 @@ static struct qd_fence_means means_of(const struct daemon *d)
 			qd_has(cluster->nodes.online & ~cluster->nodes.pending, d->params.node_id),
 		.current = runs && !w->superseded,
 		.needs_quorum = runs && !cluster->ignores_quorum,
+		.controller_fences = pacemaker_may_run(d),
+		.dc = cluster->dc,
 		.unclean = cluster->nodes.unclean,
 	};
 
-	/* priority-fencing-delay delays only the controller's requests. */
-	means.controller_fences = means.needs_quorum && w->fencer.listening_ms &&
-				  fencing_of(&w->survey) == QD_PACEMAKER_FENCES &&
-				  !w->survey.delayed_by_priority;
+	if (means.joined)
+		means.spared = ~(cluster->nodes.online | cluster->nodes.unclean);
 	for_each_node (id, d->params.nodes)
 		means.no_methods |= qd_config_fences_with_methods(&d->config, id) ? 0 : qd_bit(id);
 	return means;
@@ -148,11 +140,14 @@ static struct qd_fencing_input input_of(const struct daemon *d)
 		.fencer = fencer_of(d),
 		.startup = startup_fencing_of(d),
 		.means = means_of(d),
-		.no_device = survey->cluster.no_device,
+		.unfenceable = survey->cluster.fencing_disabled ? d->params.nodes
+								: survey->cluster.no_device,
 		.pacemaker_may_run = pacemaker_may_run(d),
 		.online_at_exit = online_at_exit(&d->pacemaker),
 		.no_hosts = no_hosts(d),
-		.fences_first = fences_first(survey),
+		.unsurveyed = survey->state == SURVEY_PENDING,
+		.freezes = survey->state == SURVEY_PENDING || survey->cluster.freezes,
+		.plain_services = survey->recovery == CIB_RECOVERY_PLAIN,
 		.pacemaker_starts =
 			survey->state == SURVEY_RUNNING && !survey->cluster.nodes.online,
 		.may_leave_running = survey->may_leave_running,
@@ -163,10 +158,11 @@ static struct qd_fencing_input input_of(const struct daemon *d)
 
 void fencing_input_update(struct daemon *d)
 {
-	qd_engine_set_fencing(&d->engine, input_of(d));
+	const struct qd_fencing_input input = input_of(d);
+
+	qd_engine_set_fencing(&d->engine, input);
 	d->snapshot.suspension = suspension_of(d);
-	d->snapshot.fences_first = d->params.fencing &&
-				   d->pacemaker.survey.state == SURVEY_RUNNING &&
-				   fences_first(&d->pacemaker.survey) &&
+	d->snapshot.fences_first = d->params.fencing && input.freezes && input.plain_services &&
+				   !input.may_leave_running &&
 				   d->snapshot.suspension == STATUS_NOT_SUSPENDED;
 }

@@ -40,6 +40,7 @@
 #include "watchdog.h"
 
 #define FINAL_WRITE_MS	 100u
+#define URGENT_WRITE_MS	 10u /* enough to send a write, which then completes without this node */
 #define HELPERS_MS	 (2 * FINAL_WRITE_MS)
 #define HELPERS		 2u
 #define WATCHDOG_LATE_MS 1000u /* how late a watchdog may expire */
@@ -69,10 +70,12 @@ static void last_done(void *arg, const struct aio_done *done)
 /*
  * Write a final record to the cycle history, unless the cycle has I/O in flight: if that hangs,
  * this write would hang too. Wait at most FINAL_WRITE_MS for the record and for the event log.
+ * An evicted node without quorum hardly waits, because its services may be starting elsewhere.
  */
 static void write_final_record(struct daemon *d, enum qd_self_fence reason)
 {
-	uint64_t end_ms = daemon_now_ms() + FINAL_WRITE_MS, now_ms;
+	const bool urgent = reason == QD_SELF_FENCE_EVICTED && !d->engine.state.cs.quorate;
+	uint64_t end_ms = daemon_now_ms() + (urgent ? URGENT_WRITE_MS : FINAL_WRITE_MS), now_ms;
 	uint32_t offset, size;
 	const uint8_t *record;
 

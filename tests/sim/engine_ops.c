@@ -292,8 +292,30 @@ static void op_self_fence(void *ctx, enum qd_self_fence reason)
 					"resets itself though others know that it lives");
 	if (reason == QD_SELF_FENCE_SCORE)
 		sim_check_score_reboot(n->world, n);
+
+	/* The record of that is sent in haste, and is sometimes lost. */
+	n->reset_recorded =
+		n->d.engine.read_bytes && (n->world->setup.no_randomness || n->world->now % 8);
 	sim_trace_add(n->world, n->id, "resets itself for this reason:", 0, 0, 0);
 	sim_power_off(n->world, n, qd_self_fence_text(reason));
+}
+
+/* The slots' histories are not simulated, so add what the engine would find there. */
+static void op_step(void *ctx, struct qd_state *s, const struct qd_input *in,
+		    struct qd_actions *out)
+{
+	struct sim_node *n = ctx;
+
+	for (uint32_t i = 0; i < n->world->setup.nodes; i++) {
+		struct sim_node *other = &n->world->node[i];
+
+		other->reset_recorded &= !other->running || !other->d.engine.write_count;
+		n->d.engine.slots[other->id - 1].self_fenced |= other->reset_recorded;
+	}
+	if (n->world->setup.adversary)
+		sim_adversary_step(ctx, s, in, out);
+	else
+		qd_step(s, in, out);
 }
 
 static void op_exit(void *ctx, int status)
@@ -342,6 +364,8 @@ static void op_log(void *ctx, const struct qd_logmsg *logmsg)
 	sim_trace_logmsg(n->world, n->id, logmsg);
 	if (logmsg->id == QD_LOGMSG_FENCE_START)
 		fencing_check(n->world, n, logmsg->node);
+	if (logmsg->id == QD_LOGMSG_FENCE_BY_NOTICE)
+		sim_false_success(n->world, sim_by_id(n->world, logmsg->node));
 	if (logmsg->id == QD_LOGMSG_SPLIT_DISK)
 		sim_check_split_disk(n->world, n, logmsg->node);
 }
@@ -396,6 +420,6 @@ void sim_engine_ops_init(struct sim_node *n)
 		.log_message = op_log,
 		.alarm = op_alarm,
 		.publish = op_publish,
-		.step = n->world->setup.adversary ? sim_adversary_step : NULL,
+		.step = op_step,
 	};
 }

@@ -54,6 +54,7 @@ enum sim_event_kind {
 	SIM_EV_HEAL,
 	SIM_EV_CHECK_GOALS, /* events of the plan */
 	SIM_EV_PACEMAKER,
+	SIM_EV_SERVICES,
 	SIM_EV_COUNT
 };
 

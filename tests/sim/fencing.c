@@ -73,34 +73,16 @@ static bool is_undisturbed_since(const struct sim_node *n, uint64_t since)
 	       n->co.grown_at < since && n->standing.diskless_at < since;
 }
 
-/* Return true if the master has fenced the running node `v` before the vote, and `n` has just gained quorum
- * without having read a notice about that. */
-static bool notice_is_missing(const struct sim_node *n, const struct sim_node *by,
-			      const struct sim_node *v)
-{
-	const struct qd_state *master = &by->d.engine.state;
-	const struct qd_peer *fenced = &master->peer[v->id - 1];
-
-	if (by == n || master->role != QD_STATE_MASTER || !fenced->fenced ||
-	    !fenced->op.attempt.precedes_vote)
-		return false;
-	return v->heartbeat_end > by->command[v->index].decided_at &&
-	       n->d.engine.state.peer[v->id - 1].eviction == QD_EVICTION_NONE &&
-	       n->world->now < n->quorate_view_at + sim_cycles(n->world, 2);
-}
-
-/* Return the exceptions if `n` repeats the command that `by` has sent against `v`. */
-static sim_exceptions repetition_exceptions(const struct sim_world *w, const struct sim_node *n,
-					    const struct sim_node *by, const struct sim_node *v)
+/* Return the exceptions if a node repeats the command that `by` has sent against `v`. */
+static sim_exceptions repetition_exceptions(const struct sim_world *w, const struct sim_node *by,
+					    const struct sim_node *v)
 {
 	const struct sim_command *c = &by->command[v->index];
 	const bool is_new = v->daemon_started + sim_cycles(w, 2) > c->decided_at;
 	const bool has_rejoined = v->rejoined_at + sim_cycles(w, 2) > c->acts_at;
 	const bool is_eligible = !v->on && !sim_has_one_fault(w);
 
-	return EXCEPTION(new_daemon, is_new) |
-	       EXCEPTION(missing_notice, is_eligible && notice_is_missing(n, by, v)) |
-	       EXCEPTION(late_rejoin, is_eligible && has_rejoined);
+	return EXCEPTION(new_daemon, is_new) | EXCEPTION(late_rejoin, is_eligible && has_rejoined);
 }
 
 /* fenced-once: no node switches a device while another member does so, or after that has succeeded and
@@ -122,7 +104,7 @@ void sim_check_fenced_once(struct sim_world *w, const struct sim_node *n, uint32
 		    !is_undisturbed_since(n, since) || !is_undisturbed_since(by, since))
 			continue;
 		if (w->now < c->acts_at || (!v->on && v->power_gen <= c->victim_power_gen + 1))
-			sim_fail_unless(w, repetition_exceptions(w, n, by, v), "fenced-once", n->id,
+			sim_fail_unless(w, repetition_exceptions(w, by, v), "fenced-once", n->id,
 					"fences a node once more");
 	}
 }

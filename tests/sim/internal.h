@@ -724,6 +724,8 @@ struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t node
 /** Return a scenario's setup of that kind, without randomness or mistakes. It has the guide's cluster.conf, or
  * else the settings of add-disk. A device takes five seconds, and no machine boots by itself. */
 struct sim_setup sim_real_setup(uint32_t nodes, bool has_cluster_conf);
+/** Start a cluster with such a setup, and let it settle. Node 1 is master and DC. */
+void sim_real_stage(struct sim_world *w, struct sim_setup setup);
 /** Change such a setup: one node fails again and again, and is back before the agent has returned. */
 void sim_slow_agents_enable(struct sim_setup *s);
 struct qd_score;
@@ -742,6 +744,18 @@ void sim_real_step(struct sim_world *w);
 
 /** Stop and start the services, and check service-runs-once. Call this once per interval. */
 void sim_services_step(struct sim_world *w);
+
+#define SIM_DEADTIME_US \
+	20000000u /* dc-deadtime: how long Pacemaker waits for its peers at a start */
+
+/* Start the services on `n` if its Pacemaker may, and knows of no node that runs them. */
+void sim_services_start(struct sim_world *w, struct sim_node *n);
+
+/* The Pacemaker of `n` has heard of a successful fencing, and starts the services as soon as it can. */
+void sim_services_recover(struct sim_world *w, struct sim_node *n);
+
+/* Check the property scheduler-fences for a request of the daemon of `n` to the fencer. */
+void sim_check_request(struct sim_world *w, const struct sim_node *n, uint32_t id);
 
 /* ---- fault_switch.c ---- */
 

@@ -142,6 +142,7 @@ static void mistakes_draw(struct sim_setup *s, struct sim_rng *rng)
 
 	/* These leave the random numbers to the rest of the run. */
 	s->death_proofs = s->seed % 5 != 0;
+	s->notifies = s->seed % 11 < 5;
 	s->devices_unlisted = s->seed % 7 == 0;
 	s->devices_say_off = s->seed % 3 == 0 ? s->wrong_plugs : 0;
 }
@@ -203,6 +204,21 @@ struct sim_setup sim_real_setup(uint32_t nodes, bool has_cluster_conf)
 	s.fence_min_ms = s.fence_max_ms = 5000;
 	s.agent_retry_ms = 20000;
 	return s;
+}
+
+/* The nodes boot one by one, because fenced-once only applies to daemons that were running when the victim
+ * joined. */
+void sim_real_stage(struct sim_world *w, struct sim_setup setup)
+{
+	setup.no_hold = true;
+	sim_stage_empty(w, setup);
+	sim_push(w, w->now, SIM_EV_CHECK_GOALS, 0, 0, 0);
+	for (uint32_t i = 0; i < setup.nodes; i++) {
+		sim_boot(w, &w->node[i]);
+		sim_stage_wait(w, 3000);
+	}
+	AWAIT(sim_stage_settled(w), 10000);
+	sim_stage_wait(w, 20000);
 }
 
 struct sim_setup sim_real_draw(struct sim_rng *rng, uint64_t seed, uint32_t nodes)

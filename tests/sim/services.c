@@ -6,6 +6,8 @@
  * none. */
 #include "sim.h"
 
+#define START_US 100000u /* from the success of a fencing to the start of a service */
+
 static bool stops_services(const struct sim_node *n)
 {
 	return !n->pacemaker.freezes && n->co.up && !n->frozen && !n->co.reported_quorate;
@@ -41,9 +43,8 @@ static void start_check(struct sim_world *w, const struct sim_node *n, const str
 			n->id, "starts the services while another node still runs them");
 }
 
-void sim_services_step(struct sim_world *w)
+void sim_services_start(struct sim_world *w, struct sim_node *n)
 {
-	struct sim_node *n = &w->node[sim_random(w, 0, w->setup.nodes - 1)];
 	qd_mask hosts = 0;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
@@ -52,10 +53,23 @@ void sim_services_step(struct sim_world *w)
 		p->serves = p->serves && !stops_services(&w->node[i]);
 		hosts |= p->serves ? qd_bit(w->node[i].id) : 0;
 	}
-	if (!sim_may_serve(w, n) || (hosts & n->co.reported_view))
+	if (!sim_may_serve(w, n) || (hosts & n->co.reported_view) ||
+	    w->now < n->pacemaker.starts_at)
 		return;
 	sim_trace_add(w, n->id, "Pacemaker starts the services", 0, 0, 0);
 	for_each_node (id, hosts)
 		start_check(w, n, sim_by_id(w, id));
 	n->pacemaker.serves = true;
+}
+
+void sim_services_step(struct sim_world *w)
+{
+	sim_services_start(w, &w->node[sim_random(w, 0, w->setup.nodes - 1)]);
+}
+
+void sim_services_recover(struct sim_world *w, struct sim_node *n)
+{
+	n->pacemaker.starts_at = w->now + START_US;
+	if (w->setup.kind == SIM_REAL)
+		sim_push(w, n->pacemaker.starts_at, SIM_EV_SERVICES, n->index, 0, 0);
 }

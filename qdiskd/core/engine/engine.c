@@ -12,6 +12,9 @@
 /* The number of immediate cycles after each tick that may run without the usual pause. */
 #define IMMEDIATE_CYCLES_WITHOUT_PAUSE 5u
 
+/* The least time from the start of any other I/O to the start of a poll. */
+#define POLL_PAUSE_MS 20u
+
 static void engine_cycle_start(struct qd_engine *e, bool tick);
 
 /* Fill in the part of the protocol's input that is common to all input types. */
@@ -111,7 +114,16 @@ static void engine_perform(struct qd_engine *e, const struct qd_action *a, uint6
 	}
 }
 
-/* Set the alarm for the protocol's next deadline or the next immediate cycle, whichever is earlier.
+/* Return when the next poll is due, or UINT64_MAX. After a failed read, only a cycle tries again. */
+static uint64_t poll_due_ms(const struct qd_engine *e, uint64_t now_ms)
+{
+	if (e->phase != QD_PHASE_IDLE || e->immediate_wanted || e->read_io != QD_IO_OK ||
+	    !qd_polls_for_notice(&e->state, now_ms))
+		return UINT64_MAX;
+	return e->cycle_start_ms + POLL_PAUSE_MS;
+}
+
+/* Set the alarm for the protocol's next deadline, immediate cycle or poll, whichever is earliest.
  * A pending alarm for an earlier time is left alone, because one unnecessary wakeup every tko - 1
  * cycles is cheaper than moving the alarm in every cycle. */
 static void engine_arm(struct qd_engine *e, uint64_t now_ms)
@@ -120,6 +132,8 @@ static void engine_arm(struct qd_engine *e, uint64_t now_ms)
 
 	if (e->immediate_wanted && e->phase == QD_PHASE_IDLE && e->immediate_at_ms < at)
 		at = e->immediate_at_ms;
+	if (poll_due_ms(e, now_ms) < at)
+		at = poll_due_ms(e, now_ms);
 	if (at == UINT64_MAX || (e->alarm_ms <= at && e->alarm_ms > now_ms))
 		return;
 	e->alarm_ms = at;
@@ -190,16 +204,47 @@ static void engine_event(struct qd_engine *e, enum qd_input_type event)
 	engine_step(e, &in);
 }
 
+/* ---- Half cycles, which carry the notice of a fencing ---- */
+
+/* Let the protocol write without a read. That ends like the write of a cycle. */
+static void engine_notice_write(struct qd_engine *e, uint64_t now_ms)
+{
+	engine_event(e, QD_INPUT_NOTICE);
+	if (e->phase == QD_PHASE_IDLE)
+		return;
+	e->cycle_start_ms = now_ms;
+	e->write_io = QD_IO_LATE;
+	e->tick = false;
+}
+
+/* Read without a write. That counts neither as a cycle nor for a tick. */
+static void engine_poll_start(struct qd_engine *e, uint64_t now_ms)
+{
+	e->phase = QD_PHASE_READING;
+	e->polls = true;
+	e->reads.since_ms = e->cycle_start_ms = now_ms;
+	e->read_io = QD_IO_LATE;
+	e->extent.slot_count = qd_highest(e->state.params.nodes);
+	e->extent.complete = false;
+	e->ops->read(e->ops->ctx, e->extent.slot_count);
+}
+
 /* ---- The cycle ---- */
 
-/* Start the scheduled immediate cycle if it is due. Set the alarm in any case, because the
- * protocol's deadlines must be met even if that cycle's I/O hangs. */
+/* Start the I/O that is due between two ticks. Set the alarm in any case, because the protocol's
+ * deadlines must be met even if that I/O hangs. */
 static void engine_run_immediate(struct qd_engine *e, uint64_t now_ms)
 {
 	if (e->ended)
 		return;
+	if (e->phase == QD_PHASE_IDLE && qd_notice_is_due(&e->state))
+		engine_notice_write(e, now_ms);
+	if (e->ended)
+		return;
 	if (e->immediate_wanted && e->phase == QD_PHASE_IDLE && e->immediate_at_ms <= now_ms)
 		engine_cycle_start(e, /* tick */ false);
+	if (poll_due_ms(e, now_ms) <= now_ms)
+		engine_poll_start(e, now_ms);
 	engine_arm(e, now_ms);
 }
 
@@ -211,8 +256,8 @@ static void engine_publish(struct qd_engine *e, uint64_t now_ms, uint64_t wall_s
 	e->ops->publish(e->ops->ctx, &e->state, now_ms, wall_s);
 }
 
-/* End a cycle whose I/O has all completed: publish the state, and start the next cycle if a tick or
- * an immediate cycle is waiting. */
+/* End a cycle whose I/O has all completed: publish the state, and start the next I/O if any is waiting.
+ * A notice goes before a tick. */
 static void engine_cycle_end(struct qd_engine *e)
 {
 	uint64_t now_ms, wall_s;
@@ -221,9 +266,14 @@ static void engine_cycle_end(struct qd_engine *e)
 	if (e->ended)
 		return;
 	e->ops->clock(e->ops->ctx, &now_ms, &wall_s);
-	engine_watch_end(e, &e->writes, e->write_io == QD_IO_OK, now_ms);
-	engine_publish(e, now_ms, wall_s);
-	if (e->tick_pending && !e->ended) {
+	if (!e->polls) {
+		engine_watch_end(e, &e->writes, e->write_io == QD_IO_OK, now_ms);
+		engine_publish(e, now_ms, wall_s);
+	}
+	e->polls = false;
+	if (e->tick_pending && e->phase == QD_PHASE_IDLE && qd_notice_is_due(&e->state))
+		engine_notice_write(e, now_ms);
+	if (e->tick_pending && e->phase == QD_PHASE_IDLE && !e->ended) {
 		e->tick_pending = false;
 		engine_cycle_start(e, /* tick */ true);
 		return;
@@ -326,17 +376,19 @@ void qd_engine_read_done(struct qd_engine *e, enum qd_io io, const uint8_t *byte
 	assert(e->phase == QD_PHASE_READING);
 	e->read_us = latency_us;
 	e->phase = QD_PHASE_WRITING; /* the step below may start writes */
-	engine_extent_learn(e, io);
+	if (!e->polls)
+		engine_extent_learn(e, io);
 	if (io == QD_IO_OK)
 		io = engine_decode(e, bytes);
 	e->read_io = io;
 	e->read_bytes = bytes;
-	engine_input(e, QD_INPUT_CYCLE, &in);
+	engine_input(e, e->polls ? QD_INPUT_POLL : QD_INPUT_CYCLE, &in);
 	engine_watch_end(e, &e->reads, completed, in.now_ms);
 	if (completed)
 		engine_watch_latency(e, &e->reads, latency_us);
 	in.read = io;
-	engine_count_ticks(e, &in);
+	if (!e->polls)
+		engine_count_ticks(e, &in);
 	engine_step(e, &in);
 	e->read_bytes = NULL;
 	if (e->writes_in_flight == 0)
@@ -400,6 +452,10 @@ void qd_engine_fence_event(struct qd_engine *e, struct qd_fence_event event)
 	engine_input(e, QD_INPUT_FENCE_EVENT, &in);
 	in.fence = event;
 	engine_step(e, &in);
+	if (!e->ended && qd_notice_is_due(&e->state)) {
+		e->state.wake_ms = in.now_ms;
+		engine_arm(e, in.now_ms);
+	}
 }
 
 void qd_engine_heard(struct qd_engine *e, const struct qd_fence_news *news)

@@ -70,7 +70,7 @@ static void kill_step(struct qd_state *s, uint32_t id, struct qd_actions *out)
 		return;
 
 	/* A fenced peer is off, so the request could only hit its corosync after the reboot. */
-	if (peer_fenced(m))
+	if (peer_fenced(m) || peer_is_taken_for_off(m))
 		return;
 
 	/* So may this one, if it has rejoined while a slow agent has not returned. Pacemaker will take that
@@ -135,7 +135,8 @@ static void evict_peer(struct qd_state *s, uint32_t id, uint64_t wall_s, struct 
 		evict(s, id, wall_s);
 		if (s->fencer == QD_FENCER_STOPPED && !peer_fenced(m))
 			logmsg_add(out, QD_LOGMSG_FENCE_LEFT, id, 0, 0);
-	} else if (m->readable && m->block.state != QD_STATE_EVICTED && m->missed == 0) {
+	} else if (m->readable && m->block.state != QD_STATE_EVICTED && m->missed == 0 &&
+		   !peer_is_taken_for_off(m)) {
 		/* The evicted incarnation has written another heartbeat: it is undead. The notice
 		 * still applies, but the victim must be killed and fenced again. */
 		logmsg_add(out, QD_LOGMSG_NODE_UNDEAD, id, 0, 0);
@@ -194,14 +195,12 @@ static void evict_fenced_peers(struct qd_state *s, uint64_t wall_s, struct qd_ac
 	}
 }
 
-/* Evict the peers that have outlived their fencing, whatever this node's role. Their services may be
- * starting elsewhere, so the notice must not wait for an election, and the victim may be the master. */
-static void evict_survivors(struct qd_state *s, uint64_t wall_s, struct qd_actions *out)
+void evict_survivors(struct qd_state *s, uint64_t wall_s, struct qd_actions *out)
 {
 	for_each_node (id, peers(s)) {
 		const struct qd_peer *m = peer_of(s, id);
 
-		if (!peer_outlived_fencing(m) || peer_evicted(m))
+		if (!peer_must_reset(m) || peer_evicted(m))
 			continue;
 		logmsg_add(out, QD_LOGMSG_EVICTION, id, m->missed, 0);
 		evict(s, id, wall_s);
@@ -249,7 +248,7 @@ static bool notice_wanted(const struct qd_state *s, const struct qd_peer *m)
 	 * master's slot. */
 	if (eviction_is_published(m))
 		return true;
-	if (peer_outlived_fencing(m) || has_just_fenced(s, m))
+	if (peer_must_reset(m) || has_just_fenced(s, m))
 		return true;
 
 	/* Writing a notice for the first time resets the victim, so a master whose write has failed
@@ -266,6 +265,12 @@ qd_mask notices_to_publish(const struct qd_state *s)
 			victims |= qd_bit(id);
 	}
 	return victims;
+}
+
+void notices_submitted(struct qd_state *s)
+{
+	for_each_node (id, s->own.block.ext.notices & peers(s))
+		peer_mut(s, id)->witness.notified = peer_must_reset(peer_of(s, id));
 }
 
 void notices_written(struct qd_state *s)

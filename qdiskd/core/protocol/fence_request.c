@@ -100,13 +100,16 @@ static bool master_runs_methods(const struct qd_state *s, uint32_t id)
 }
 
 /* After an agent has fenced a running node, the result is reported only once the node has been evicted
- * too, so that it self-fences if the agent's success was false. Without the disk the eviction cannot be
- * written, and Pacemaker must not wait for it. */
+ * too, so that it self-fences if the agent's success was false, and once it has stopped writing. Without
+ * the disk neither can happen, and Pacemaker must not wait for them. */
 bool qd_fence_is_checked(const struct qd_state *s, uint32_t id)
 {
 	const struct qd_peer *m = peer_of(s, id);
 
-	return m->witness.withheld || (m->op.evict_next_tick && !s->liveness.msg.disk_failed);
+	if (m->witness.withheld)
+		return true;
+	return !s->liveness.msg.disk_failed &&
+	       (m->op.evict_next_tick || (peer_fenced(m) && peer_still_writes(s, m)));
 }
 
 enum qd_fence_status qd_fence_check(const struct qd_state *s, uint32_t id)

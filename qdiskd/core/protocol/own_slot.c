@@ -154,6 +154,15 @@ enum own own_check(struct qd_state *s, const struct qd_input *in, struct qd_acti
 	return OWN_OK;
 }
 
+void own_poll(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	const struct qd_slot *slot = &in->slots[s->params.node_id - 1];
+
+	if (in->read == QD_IO_OK && slot->result == QD_SLOT_OK && slot->eviction.reported_fenced &&
+	    eviction_applies(s, slot))
+		self_fence(s, out, QD_SELF_FENCE_EVICTED);
+}
+
 /* Fill in the block's election message: a bid, an ack or none. */
 static void own_message(const struct qd_state *s, struct qd_block *b)
 {
@@ -203,7 +212,7 @@ static void own_ext(struct qd_state *s, const struct qd_input *in, struct qd_sta
 	memcpy(ext->node_name, s->params.node_name, sizeof(ext->node_name));
 	memcpy(ext->version, version, sizeof(ext->version));
 	ext->flags |= fencing_input_flags(in) | turn_flags(s, in) | methods_flags(s);
-	ext->flags |= s->fence_first.nodes ? QD_EXT_FENCES_FIRST : 0u;
+	ext->flags |= s->fence_first.nodes | s->fence_first.unfenceable ? QD_EXT_FENCES_FIRST : 0u;
 	ext->flags |= s->params.rejoins ? QD_EXT_REJOINS : 0u;
 }
 
@@ -255,6 +264,7 @@ void own_write(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	own_ext(s, in, &b->ext);
 	a->node = s->params.node_id;
 	s->own.block = *b;
+	notices_submitted(s);
 	survivor_write_started(s, in->now_ms);
 	s->own.completed = false;
 	s->own.defeated = 0;

@@ -66,6 +66,20 @@ static bool agents_are_idle(const struct qd_state *s, const struct qd_pacemaker_
 	return !(facts->fencer.pending & nodes);
 }
 
+/* Return the nodes that Pacemaker shows as online or unclean, or 0 if it has not joined its cluster. It
+ * joins again after each election of a DC, and may not answer under load, but forgets nothing unless it
+ * restarts. The last answer therefore holds for as long as its fencer runs. */
+static qd_mask known_nodes(struct qd_prober *p, const struct qd_state *s,
+			   const struct qd_pacemaker_facts *facts)
+{
+	if (qd_has(facts->joined, s->params.node_id))
+		p->known = facts->joined | facts->unclean;
+	else if (!p->listening_ms || p->listening_ms != facts->fencer.listening_ms)
+		p->known = 0;
+	p->listening_ms = facts->fencer.listening_ms;
+	return p->known;
+}
+
 void pacemaker_progress_update(struct qd_prober *p, const struct qd_state *s,
 			       const struct qd_prober_input *in)
 {
@@ -75,13 +89,13 @@ void pacemaker_progress_update(struct qd_prober *p, const struct qd_state *s,
 	/* Silent nodes count too, because a target loses power before its operation ends. */
 	const qd_mask wanted = unfenced | s->fence_first.nodes;
 	const qd_mask targets = wanted & s->partition.separated ? wanted : 0;
-	const bool has_joined = qd_has(facts->joined, s->params.node_id);
+	const qd_mask known = known_nodes(p, s, facts);
 
 	p->asks_fencer = (targets && s->role == QD_STATE_MASTER) ||
 			 (facts->fencer.pending && daemon_is_fencing(s));
 	p->found.progress = (struct qd_fence_progress){
 		.unfenced = unfenced,
-		.accounted = has_joined ? facts->joined | facts->unclean | r.down : 0,
+		.accounted = known ? known | r.down : 0,
 		.pending = facts->fencer.pending,
 		.stated_ms = facts->fencer.read_ms,
 		.orphaned = facts->fencer.origins && !(facts->fencer.origins & s->cs.members),

@@ -420,6 +420,7 @@ void peer_update(struct qd_state *s, uint32_t id, const struct qd_slot *slot,
 	m->slot_read = true;
 	m->new_heartbeat = false;
 	m->readable = readable;
+	m->reset_recorded = readable && slot->self_fenced;
 	if (readable)
 		peer_apply_slot(s, id, slot, in, out);
 	else if (m->block_valid)

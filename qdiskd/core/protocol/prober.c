@@ -104,7 +104,8 @@ static bool partition_has_won(const struct qd_state *s)
 	/* During the sync phase, corosync still reports the quorum of the old view. */
 	if (s->cs.syncing)
 		return false;
-	return s->cs.quorate || s->vote.reason == QD_REASON_FENCE_FIRST;
+	return s->cs.quorate || s->vote.reason == QD_REASON_FENCE_FIRST ||
+	       s->vote.reason == QD_REASON_UNFENCEABLE;
 }
 
 static void ranking_tick(struct qd_prober *p, const struct qd_state *s,

@@ -328,6 +328,11 @@ static bool fencing_comes_first(const struct qd_state *s)
 	return s->fence_first.waits && !(older_cast && sync_answer_pending(s));
 }
 
+static enum qd_vote_reason wait_reason(const struct qd_state *s)
+{
+	return s->fence_first.unfenceable ? QD_REASON_UNFENCEABLE : QD_REASON_FENCE_FIRST;
+}
+
 /* Decide what to do with the vote, and set `reason`. Casting needs a working disk or the survivor
  * lease, and the guard's grant; a withdrawal is immediate. QD_VOTE_NONE delays the answer to a membership
  * change. */
@@ -342,7 +347,7 @@ static enum qd_vote choose(struct qd_state *s, const struct qd_input *in,
 		return QD_VOTE_WITHDRAWN;
 	eligible = may_vote(s, in->now_ms, reason);
 	if (eligible && fencing_comes_first(s)) {
-		*reason = QD_REASON_FENCE_FIRST;
+		*reason = wait_reason(s);
 		return QD_VOTE_WITHDRAWN;
 	}
 	if (eligible)
@@ -394,7 +399,7 @@ static enum qd_vote choose_with_outage_mode(struct qd_state *s, const struct qd_
 	if (!outage_votes(s, in->now_ms))
 		return vote;
 	if (fencing_comes_first(s)) {
-		*reason = vote == QD_VOTE_WITHDRAWN ? QD_REASON_FENCE_FIRST : *reason;
+		*reason = vote == QD_VOTE_WITHDRAWN ? wait_reason(s) : *reason;
 		return vote;
 	}
 	*reason = disk_failed ? QD_REASON_OUTAGE : QD_REASON_UNCONTESTED;

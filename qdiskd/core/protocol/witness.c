@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* The quorum disk as the second witness of a fencing.
  *
+ * After a success, the victim's services may start elsewhere. It is therefore evicted as fenced at once,
+ * which is harmless if it is off, and otherwise makes it reset itself.
+ *
  * No incarnation outlives a loss of power. If one that predates an operation writes after its success,
- * that success was false, and the node's services may be starting elsewhere. The node is then evicted
- * as fenced, which makes it reset itself, and counts as fenced once it has stopped writing. Another
- * attempt would only switch the wrong machine again.
+ * that success was false. The device is then distrusted, and its victims count as fenced only when the
+ * disk shows their end. Another attempt would only switch the wrong machine again.
  *
  * This file judges the evidence. qdiskd/core/protocol/fence.c applies a success, and
  * qdiskd/core/protocol/eviction.c writes the notice. See doc/protocol.txt, "False successes". */
@@ -22,7 +24,9 @@ static struct qd_witness *watch_begin(struct qd_peer *m, uint64_t began_ms, uint
 	struct qd_witness *w = &m->witness;
 
 	if (!w->ended_ms || w->settled)
-		*w = (struct qd_witness){ .began_ms = began_ms, .ended_ms = ended_ms };
+		*w = (struct qd_witness){ .began_ms = began_ms,
+					  .ended_ms = ended_ms,
+					  .has_reset = m->reset_recorded };
 	return w;
 }
 
@@ -63,6 +67,7 @@ void witness_hears(struct qd_state *s, const struct qd_fence_news *news)
 	w->predates |= predates;
 	w->hosted |= hosted;
 	w->by_device |= predates && !confirmed;
+	w->urgent |= hosted || peer_still_writes(s, m);
 }
 
 bool witness_accepts(struct qd_state *s, uint32_t id, const struct fence_result *r, uint64_t now_ms)
@@ -80,6 +85,7 @@ bool witness_accepts(struct qd_state *s, uint32_t id, const struct fence_result 
 	/* fence_qdisk and fence_node name the incarnation that was running when they began. */
 	w->by_device |= r->first_hand || r->reported;
 	w->predates |= w->by_device;
+	w->urgent |= w->predates && (m->host_incarnation || peer_still_writes(s, m));
 	if (qd_has(s->distrusted, id))
 		witness_withhold(m, now_ms);
 	return !w->withheld;
@@ -104,38 +110,27 @@ static bool wrote_since_operation_began(const struct qd_peer *m)
 	return m->witness.began_ms && m->heartbeat_after_ms >= m->witness.began_ms;
 }
 
-/* Return true if only the word of a distrusted device says that the peer has stopped. A node that may
- * be in outage mode is silent whether it runs or not. */
-static bool lacks_witness(const struct qd_state *s, uint32_t id)
-{
-	const struct qd_peer *m = peer_of(s, id);
-
-	if (!qd_has(s->distrusted, id))
-		return false;
-	if (disk_is_lost(s) || !m->readable)
-		return true;
-	return qd_has(qd_outage_blockers(s), id) && !wrote_since_operation_began(m);
-}
-
 /* Count what the peer has written since the first read that began after the success. That read may
- * show anything from before the loss of power, and one write may still have been on its way. */
-static void writes_count(struct qd_state *s, uint32_t id, bool reset_recorded, uint64_t now_ms,
-			 struct qd_actions *out)
+ * show anything from before the loss of power, and one write may still have been on its way. But if it
+ * follows the notice, a new record of a reset is the answer to that. */
+static void writes_count(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_peer *m = peer_mut(s, id);
 	struct qd_witness *w = &m->witness;
-	const bool resets_now = reset_recorded && !w->has_reset;
+	const bool resets_now = m->reset_recorded && !w->has_reset && (w->was_read || w->notified);
+	const bool writes = m->new_heartbeat && w->was_read;
 
-	w->has_reset = reset_recorded;
-	if (!w->was_read) {
-		w->was_read = true;
-		return;
-	}
-	if (m->new_heartbeat) {
+	w->has_reset = m->reset_recorded;
+	w->was_read = true;
+	if (writes) {
 		w->heartbeats += w->heartbeats < UINT32_MAX;
 		if (w->heartbeats == 1 || peer_fenced(m))
 			fence_disproved(s, id, now_ms);
 	}
+
+	/* The peer has obeyed the notice, and that counts in place of the success. */
+	if (resets_now && !peer_fenced(m))
+		witness_withhold(m, now_ms);
 	if (w->reported || !w->by_device || (w->heartbeats < 2 && !resets_now))
 		return;
 	w->reported = true;
@@ -153,6 +148,19 @@ static bool device_has_stopped_it(const struct qd_state *s, const struct qd_peer
 		return false;
 	return wrote_since_operation_began(m) &&
 	       m->last_heartbeat_ms + 2 * peer_interval_ms(m, &s->params) <= w->ended_ms;
+}
+
+/* Return true if only the word of a distrusted device says that the peer has stopped. Silence does not
+ * bear that out, because a node that is paused or has lost the disk is silent too. */
+static bool lacks_witness(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (!qd_has(s->distrusted, id))
+		return false;
+	if (disk_is_lost(s) || !m->readable)
+		return true;
+	return !peer_still_writes(s, m) && !m->witness.has_reset && !device_has_stopped_it(s, m);
 }
 
 /* Return true if a silence of the peer would not show that it has lost power or obeyed its eviction. */
@@ -202,7 +210,7 @@ bool witness_update(struct qd_state *s, uint32_t id, const struct qd_input *in,
 	if (!w->ended_ms || in->cycle_start_ms < w->ended_ms)
 		return false;
 	if (m->readable)
-		writes_count(s, id, in->slots[id - 1].self_fenced, in->now_ms, out);
+		writes_count(s, id, in->now_ms, out);
 	if (w->settled || lacks_witness(s, id))
 		return false;
 	if (m->readable && !peer_still_writes(s, m))

@@ -50,6 +50,10 @@
 #define FENCE_TASK_UNFENCE	  "unfence"	   /* unfence this node */
 #define FENCE_TASK_ACCESS	  "access"	   /* check this node's access to shared storage */
 
+/** Set or delete the node's attribute "terminate", with which Pacemaker's scheduler fences it. */
+#define FENCE_TASK_TERMINATE "terminate"
+#define FENCE_TASK_SPARE     "spare"
+
 /** Report corosync's links. The FENCE_MSG_RESULT has the masks of cs_links_down() in hexadecimal. */
 #define FENCE_TASK_LINKS "links"
 

@@ -155,6 +155,7 @@ static int cluster_read(const xmlNode *root, const struct cib *cib, struct pacem
 		if (cib && node_bit(node) && !has_device(cib, node))
 			ret->no_device |= node_bit(node);
 	}
+	ret->dc = qd_lowest(node_bit(xml_child(xml_child(root, "summary"), "current_dc")));
 	for_each_below (resource, resources, "resource")
 		ret->busy |= is_changing(resource);
 	ret->devices_digest = cib ? devices_digest(root, cib) : 0;

@@ -40,7 +40,8 @@
 	X(operation_limit_ms) \
 	X(shortest_timeout_ms) \
 	X(has_dates) \
-	X(recovery)
+	X(recovery) \
+	X(cluster.dc)
 /* clang-format on */
 
 void survey_format(const struct survey *survey, char *ret_text, size_t size)

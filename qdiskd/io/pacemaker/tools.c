@@ -101,6 +101,16 @@ int pacemaker_wake(struct runner *r, uint64_t limit_ms)
 	return run(r, &job, what, limit_ms);
 }
 
+int pacemaker_terminate(struct runner *r, const char *node, bool wanted, uint64_t limit_ms)
+{
+	const struct runner_command what = { .args = { "attrd_updater", "--name=terminate",
+						       wanted ? "--update=true" : "--delete",
+						       "--node", node } };
+	struct runner_job job = { .output = NULL };
+
+	return run(r, &job, what, limit_ms);
+}
+
 int pacemaker_confirm_off(struct runner *r, const char *node, uint64_t limit_ms,
 			  struct runner_job *job)
 {

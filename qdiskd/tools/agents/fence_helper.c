@@ -37,13 +37,28 @@ static enum fence_outcome task_methods(struct fence_session *s)
 	return fence_methods(s);
 }
 
-static enum fence_outcome task_wake(struct fence_session *s)
+static enum fence_outcome update_outcome(int code)
 {
-	const int code = pacemaker_wake(&s->runner, s->task.base_timeout_ms);
-
 	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
 		return FENCE_UNDEFINED;
 	return code == 0 ? FENCE_SUCCEEDED : FENCE_FAILED;
+}
+
+static enum fence_outcome task_wake(struct fence_session *s)
+{
+	return update_outcome(pacemaker_wake(&s->runner, s->task.base_timeout_ms));
+}
+
+static enum fence_outcome task_terminate(struct fence_session *s)
+{
+	return update_outcome(pacemaker_terminate(&s->runner, fence_session_cib_name(s),
+						  /* wanted */ true, s->task.base_timeout_ms));
+}
+
+static enum fence_outcome task_spare(struct fence_session *s)
+{
+	return update_outcome(pacemaker_terminate(&s->runner, fence_session_cib_name(s),
+						  /* wanted */ false, s->task.base_timeout_ms));
 }
 
 static enum fence_outcome task_survey(struct fence_session *s)
@@ -121,6 +136,8 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_ACCEPT, fence_pacemaker_accept },
 		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
 		{ FENCE_TASK_WAKE, task_wake },
+		{ FENCE_TASK_TERMINATE, task_terminate },
+		{ FENCE_TASK_SPARE, task_spare },
 		{ FENCE_TASK_SURVEY, task_survey },
 		{ FENCE_TASK_LINKS, task_links },
 		{ FENCE_TASK_STORAGE, task_storage },

@@ -351,3 +351,21 @@ SCENARIO(survivors_of_an_outage_keep_quorum_when_the_disk_returns)
 	for (uint32_t nodes = 2; nodes <= 4; nodes++)
 		disk_returns_after_a_takeover(w, nodes);
 }
+
+/* Node 3 is cut off, and node 2 is the DC. Whenever the agent returns, the block that ends the wait has the
+ * notice, or the DC's Pacemaker would repeat the fencing and violate fenced-once. */
+SCENARIO(member_reads_the_notice_before_it_votes)
+{
+	for (uint32_t agent_ms = 2000; agent_ms < 4000 && !w->check.failed; agent_ms += 50) {
+		struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ true);
+
+		s.freezes = true;
+		s.devices_act_last = false;
+		s.fence_min_ms = s.fence_max_ms = agent_ms;
+		sim_real_stage(w, s);
+		w->node[0].pacemaker.started_at = w->node[1].pacemaker.started_at + 1;
+		isolate_last_node(w);
+		sim_stage_wait(w, 35000);
+		EXPECT(is_quorate_without(&w->node[1], &w->node[2]), "node 2 has no quorum");
+	}
+}

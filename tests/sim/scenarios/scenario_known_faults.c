@@ -7,21 +7,6 @@
 
 #define STEP_US 10000u /* how often AWAIT() checks its condition */
 
-/* Start a cluster of the kind "real". The nodes boot one by one, because fenced-once only applies to daemons
- * that were running when the victim joined. Node 1 is master and DC. */
-static void cluster_start(struct sim_world *w, struct sim_setup setup)
-{
-	setup.no_hold = true;
-	sim_stage_empty(w, setup);
-	sim_push(w, w->now, SIM_EV_CHECK_GOALS, 0, 0, 0);
-	for (uint32_t i = 0; i < setup.nodes; i++) {
-		sim_boot(w, &w->node[i]);
-		sim_stage_wait(w, 3000);
-	}
-	AWAIT(sim_stage_settled(w), STEP_US);
-	sim_stage_wait(w, 20000);
-}
-
 /* Move these nodes to a network of their own, or back to the working switch if `group` is 0. */
 static void plug(struct sim_world *w, qd_mask nodes, uint32_t group)
 {
@@ -51,7 +36,7 @@ SCENARIO(known_fault_returning_link_lets_an_old_request_cross)
 	s.second_room.devices = qd_bit(1) | qd_bit(2);
 	s.agent_retry_ms = 40000;
 	s.refused = EXCEPTION(returning_link, true);
-	cluster_start(w, s);
+	sim_real_stage(w, s);
 	plug(w, qd_bit(2), SIM_ROOM_GROUP);
 	AWAIT(command_is_under_way(w, 2, 1), STEP_US);
 	w->node[1].isolated_until = w->now + 1000000; /* corosync needs a moment to merge */
@@ -69,7 +54,7 @@ SCENARIO(known_fault_slow_device_lets_a_node_without_the_disk_fence_back)
 
 	s.disk_in_group_0 = true;
 	s.refused = EXCEPTION(slow_device, true);
-	cluster_start(w, s);
+	sim_real_stage(w, s);
 	w->node[1].pacemaker.operation_ms = w->node[1].d.params.fence_delay_ms + 5000;
 	plug(w, qd_bit(1), 1);
 	AWAIT(command_is_under_way(w, 2, 1), STEP_US);
@@ -86,7 +71,7 @@ SCENARIO(known_fault_booted_node_completes_a_majority_that_fences_back)
 
 	s.disk_in_group_0 = true;
 	s.refused = EXCEPTION(unseen_majority, true);
-	cluster_start(w, s);
+	sim_real_stage(w, s);
 	sim_power_off(w, &w->node[0], "dies");
 	sim_stage_wait(w, 30000);
 	plug(w, qd_bit(1) | qd_bit(3), 1);
@@ -104,7 +89,7 @@ SCENARIO(known_fault_majority_that_forms_again_too_late_fences_back)
 
 	s.disk_in_group_0 = true;
 	s.refused = EXCEPTION(unseen_majority, true);
-	cluster_start(w, s);
+	sim_real_stage(w, s);
 	plug(w, qd_bit(1) | qd_bit(3), 1);
 	sim_stage_wait(w, s.token_ms + s.consensus_ms - 1000);
 	sim_power_off(w, &w->node[0], "dies");
@@ -141,32 +126,6 @@ SCENARIO(known_fault_restarted_daemon_fences_its_dead_requester)
 
 /* ---- fenced-once ---- */
 
-/* Cut off node 3, which the master fences before the vote. Node 2 is the DC, as the oldest Pacemaker. */
-static void master_fences_first(struct sim_world *w, uint32_t agent_ms)
-{
-	struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ true);
-
-	s.freezes = true;
-	s.devices_act_last = false;
-	s.fence_min_ms = s.fence_max_ms = agent_ms;
-	s.refused = EXCEPTION(missing_notice, true);
-	cluster_start(w, s);
-	w->node[0].pacemaker.started_at = w->node[1].pacemaker.started_at + 1;
-	plug(w, qd_bit(3), 1);
-	AWAIT(!w->node[2].on, STEP_US);
-	sim_stage_wait(w, 5000);
-}
-
-/* After the agent's success, the master waits until the victim has been silent for long enough. If that
- * happens at the very next tick, it writes the block that ends the wait without the eviction notice. The DC
- * votes, and its Pacemaker repeats the fencing. The loop finds the agent's time for which that is so. */
-SCENARIO(known_fault_member_votes_before_the_notice_and_repeats_the_fencing)
-{
-	for (uint32_t agent_ms = 2000; agent_ms < 8000 && !w->check.failed; agent_ms += 50)
-		master_fences_first(w, agent_ms);
-	sim_expect_violation(w, "fenced-once");
-}
-
 /* Node 3 is cut off and becomes unfit, so the master does not evict it when its daemon stalls. The daemon
  * resumes and begins a new incarnation just before Pacemaker's device cuts the power. The master reads that
  * block only after the agent's success, so fence_qdisk fails, and Pacemaker fences the node again. */
@@ -180,7 +139,7 @@ SCENARIO(known_fault_node_that_rejoins_just_before_its_power_loss_is_fenced_twic
 	/* The stall must outlast heartbeat_timeout, and the agent returns right after the power loss. */
 	s.fence_min_ms = s.fence_max_ms = s.timings.tko * s.timings.interval_ms - 20;
 	s.refused = EXCEPTION(late_rejoin, true);
-	cluster_start(w, s);
+	sim_real_stage(w, s);
 	plug(w, qd_bit(3), 1);
 	AWAIT(w->node[2].d.engine.state.role == QD_STATE_NONE, STEP_US);
 	sim_stage_pass(w, 2000);
@@ -201,7 +160,7 @@ SCENARIO(known_fault_dc_without_the_disk_blocks_the_takeover)
 	struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ false);
 
 	s.refused = EXCEPTION(inquorate_dc, true);
-	cluster_start(w, s);
+	sim_real_stage(w, s);
 	w->node[1].hang_until = SIM_NEVER;
 	sim_daemon_kill(w, &w->node[1]);
 	sim_daemon_start(w, &w->node[1]);

@@ -13,9 +13,11 @@ static void victim_resets_itself(struct sim_world *w, uint32_t nodes, const char
 {
 	struct sim_setup s = sim_stage_default_times(nodes);
 	struct sim_node *v = &w->node[victim - 1];
+	uint64_t success_at;
 
 	s.without_cluster_conf = UINT32_MAX;
 	s.wrong_plugs = qd_bit(victim);
+	s.no_randomness = true;
 	sim_stage(w, s);
 	for (uint32_t i = 0; i < nodes; i++)
 		w->node[i].pacemaker = (struct sim_pacemaker){ .runs = true,
@@ -24,11 +26,13 @@ static void victim_resets_itself(struct sim_world *w, uint32_t nodes, const char
 	sim_stage_wait(w, 30000);
 	sim_stage_networks(w, groups);
 	AWAIT(v->undead, 6000);
-	sim_stage_wait(w, 4 * v->d.params.timings.interval_ms);
+	success_at = v->lied_about_at;
+	sim_stage_wait(w, 50);
 	EXPECT(v->self_fenced, "the node keeps running");
 	sim_stage_wait(w, 30000);
-	EXPECT(!sim_stage_log_count(w, QD_LOGMSG_FENCE_START, 0, 0, 0),
-	       "the wrong machine is switched again");
+	EXPECT(v->lied_about_at == success_at, "the wrong machine is switched again");
+	EXPECT(qd_has(w->node[victim % nodes].d.engine.state.distrusted, victim),
+	       "the device is still trusted");
 	for (uint32_t i = 0; i < nodes; i++)
 		EXPECT(&w->node[i] == v || w->node[i].co.reported_quorate,
 		       "a survivor has no quorum");

@@ -305,7 +305,7 @@ static void step(enum qd_input_type event, uint64_t after_ms)
 	is_between(m.out.count, 0, QD_ACTIONS_MAX);
 	for (uint32_t i = 0; i < m.out.count; i++)
 		action_done(&m.out.action[i]);
-	is_between(m.own_writes - before, 0, event == QD_INPUT_CYCLE);
+	is_between(m.own_writes - before, 0, event == QD_INPUT_CYCLE || event == QD_INPUT_NOTICE);
 	m.immediate_requested = m.immediate_requested || m.out.want_immediate_cycle;
 }
 

@@ -9,7 +9,7 @@ enum { SECOND = 1000 / INTERVAL, N3 = 4 };
 static void node_3_hosts(void)
 {
 	master();
-	m.in.fencing.fences_first = true;
+	m.in.fencing.freezes = m.in.fencing.plain_services = true;
 	m.in.probe.progress = (struct qd_fence_progress){ .accounted = 7, .freezes = true };
 	peer(3)->ext.flags |= QD_EXT_PACEMAKER | QD_EXT_WAS_QUORATE;
 	cycles(2);
@@ -106,3 +106,70 @@ TEST(winner_answers_a_sync_phase_with_a_cast_if_an_older_one_may_arrive, node_3_
 	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
 	is(m.cast, 0);
 }
+
+/* ---- Services that are not plain ---- */
+
+static void votes_at_once(void)
+{
+	cycles(10 * SECOND);
+	is(m.cast, 1);
+	is(m.fences, 0);
+}
+
+static void scheduler_must_fence(void)
+{
+	node_3_hosts();
+	m.in.fencing.plain_services = false;
+}
+
+static void is_fenced_first(void)
+{
+	cycles(10 * SECOND);
+	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
+	is(m.fences, 1);
+}
+
+CASE(running_node_is_left_to_the_scheduler, scheduler_must_fence, node_3_is_separated(),
+     votes_at_once())
+CASE(node_that_pacemaker_has_forgotten_is_fenced_first, scheduler_must_fence, node_3_is_separated(),
+     m.in.probe.progress.accounted = 3, is_fenced_first())
+CASE(fencing_that_has_begun_keeps_the_vote_waiting, fencing_has_begun,
+     m.in.fencing.plain_services = false, is_fenced_first())
+CASE(change_of_the_services_ends_the_wait_before_the_fencing, node_3_hosts, node_3_is_separated(),
+     cycle(), is(m.s.vote.reason, QD_REASON_FENCE_FIRST), m.in.fencing.plain_services = false,
+     votes_at_once())
+
+TEST(new_daemon_waits_for_its_survey_and_then_believes_it, scheduler_must_fence)
+{
+	m.s.fence_first = (struct qd_fence_first){ 0 };
+	m.in.fencing.unsurveyed = true;
+	m.in.fencing.fencer = QD_FENCER_NEEDS_QUORUM;
+	m.in.probe.progress.accounted = 0;
+	node_3_is_separated();
+	cycles(SECOND);
+	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
+	m.in.fencing.unsurveyed = false;
+	m.in.fencing.fencer = QD_FENCER_READY;
+	m.in.probe.progress.accounted = 7;
+	votes_at_once();
+}
+
+/* ---- A node that cannot be fenced ---- */
+
+static void is_lost_and_unfenceable(void)
+{
+	m.in.fencing.unfenceable = N3;
+	node_3_is_separated();
+	cycles(100 * SECOND);
+	is(m.s.vote.reason, QD_REASON_UNFENCEABLE);
+	assert_true(written()->ext.flags & QD_EXT_FENCES_FIRST);
+	is(m.fences, 0);
+}
+
+CASE(vote_waits_while_a_node_without_a_device_writes, node_3_hosts, is_lost_and_unfenceable(),
+     stop_heartbeats(3, 2 * SECOND), is(m.cast, 1))
+CASE(vote_waits_while_fencing_is_switched_off, scheduler_must_fence,
+     m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS, is_lost_and_unfenceable())
+CASE(vote_does_not_wait_for_an_unfenceable_node_that_stops_its_services, node_3_hosts,
+     m.in.fencing.freezes = false, m.in.fencing.unfenceable = N3, node_3_is_separated(),
+     votes_at_once())

@@ -97,11 +97,83 @@ CASE(fence_qdisk_outlasts_the_failure_of_another_operation, with_methods,
      hears(FAILED), assert_true(peer_state(3)->op.caller_ms))
 CASE(fence_qdisk_that_follows_a_failure_is_waited_for, with_methods, hears(FAILED), cycle(),
      is(request(3), QD_FENCE_STATUS_ALLOWED), dies(), stage_is(WAITING))
-CASE(dropped_node_is_left_to_the_controller_for_three_seconds, with_devices,
-     means.controller_fences = true, members_become(N1_N2), dies(), cycles(2 * SECOND),
-     stage_is(WAITING), cycles(SECOND), stage_is(REQUEST))
-CASE(member_is_not_left_to_the_controller, with_devices, means.controller_fences = true, dies(),
-     stage_is(REQUEST))
+
+/* ---- With quorum, Pacemaker's controller decides ---- */
+
+static void with_controller(void)
+{
+	with_devices();
+	means.controller_fences = means.has_cib = means.joined = means.current = true;
+}
+
+static void is_lost(void)
+{
+	members_become(N1_N2);
+	dies();
+	cycles(300 * SECOND);
+}
+
+static void has_stopped_pacemaker(void)
+{
+	with_controller();
+	means.spared = N3;
+}
+
+static void keeps_later_partitions_waiting(void)
+{
+	peer(3)->ext.flags |= QD_EXT_OUTAGE_MODE;
+	cycle();
+}
+
+CASE(lost_node_is_left_to_the_controller_for_good, with_controller,
+     keeps_later_partitions_waiting(), is_lost(), stage_is(IDLE),
+     is(m.logged[QD_LOGMSG_FENCE_START], 0))
+CASE(operation_of_the_controller_is_followed, with_controller, members_become(N1_N2),
+     pacemaker_is_fencing(), hears(FENCED), ends(SUCCESS), assert_true(peer_state(3)->fenced),
+     is(m.orders[QD_TASK_REQUEST], 0))
+CASE(request_of_a_node_that_has_left_is_repeated_by_the_controller, with_controller,
+     members_become(N1_N2), pacemaker_is_fencing(), m.in.probe.progress.orphaned = true,
+     cycles(100 * SECOND), is(m.orders[QD_TASK_REQUEST], 0))
+CASE(failed_methods_are_repeated_instead_of_a_request, with_controller, means.no_methods = 0,
+     members_become(N1_N2), dies(), ends(FAILED), cycles(2 * SECOND),
+     is(m.orders[QD_TASK_METHODS], 2), is(m.orders[QD_TASK_REQUEST], 0))
+CASE(spared_node_is_left_alone_if_no_vote_depends_on_it, has_stopped_pacemaker, is_lost(),
+     is(m.logged[QD_LOGMSG_FENCE_START], 0))
+CASE(spared_node_is_fenced_for_a_later_vote_and_not_switched_on, has_stopped_pacemaker,
+     keeps_later_partitions_waiting(), is_lost(), stage_is(REQUEST), assert_true(m.order.keeps_off))
+CASE(outdated_survey_spares_no_node, has_stopped_pacemaker, means.current = false,
+     keeps_later_partitions_waiting(), is_lost(), stage_is(IDLE))
+CASE(methods_do_not_switch_a_spared_node_on, has_stopped_pacemaker, means.no_methods = 0, dies(),
+     stage_is(METHODS), assert_true(m.order.keeps_off))
+CASE(methods_reboot_a_node_that_pacemaker_wants_fenced, with_controller, means.no_methods = 0,
+     dies(), stage_is(METHODS), assert_false(m.order.keeps_off))
+CASE(methods_reboot_any_node_of_a_cluster_without_pacemaker, with_methods, dies(),
+     assert_false(m.order.keeps_off))
+
+static void scheduler_is_asked(void)
+{
+	with_controller();
+	dies();
+	is(qd_nodes_to_terminate(&m.s), N3);
+	is(m.orders[QD_TASK_REQUEST], 0);
+}
+
+CASE(attribute_is_deleted_after_the_fencing, scheduler_is_asked, hears(FENCED), ends(SUCCESS),
+     is(qd_nodes_to_terminate(&m.s), 0))
+CASE(attribute_is_deleted_when_the_member_recovers, scheduler_is_asked, writes_again(NEXT_ONE),
+     cycle(), is(qd_nodes_to_terminate(&m.s), 0))
+CASE(attribute_is_deleted_when_the_member_leaves, scheduler_is_asked, members_become(N1_N2),
+     is(qd_nodes_to_terminate(&m.s), 0), cycles(300 * SECOND), is(m.orders[QD_TASK_REQUEST], 0))
+CASE(no_request_replaces_the_attribute_when_quorum_is_lost, scheduler_is_asked,
+     m.stays_quorate = true, m.in.cs.quorate = false, cycles(2), stage_is(IDLE),
+     is(m.orders[QD_TASK_REQUEST], 0))
+CASE(dc_that_survives_the_kill_gets_the_attribute, with_controller, means.dc = 3,
+     m.s.params.allow_kill = false, dies(), cycles(10 * SECOND), is(m.kills, 1),
+     is(qd_nodes_to_terminate(&m.s), 0), cycles(4 * SECOND), is(qd_nodes_to_terminate(&m.s), N3))
+CASE(dc_of_plain_services_gets_the_attribute_at_once, with_controller, means.dc = 3,
+     m.in.fencing.plain_services = true, dies(), is(qd_nodes_to_terminate(&m.s), N3))
+CASE(scheduler_that_does_not_act_is_a_failure, scheduler_is_asked, cycles(120 * SECOND),
+     is(m.logged[QD_LOGMSG_FENCE_FAILED], 1))
 
 /* ---- Tasks that outlast their operation ---- */
 

@@ -518,8 +518,9 @@ TEST(separated_node_is_evicted_after_its_agent_has_succeeded, winner)
 	fencing_ends(2, PEER_INCARNATION(2), QD_FENCE_SUCCESS);
 	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_IN_PROGRESS);
 	cycle();
-	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_DONE);
 	is(m.evictions, 1);
+	stop_heartbeats(2, 1000 / INTERVAL + 1);
+	is(qd_fence_check(&m.s, 2), QD_FENCE_STATUS_DONE);
 	assert_false(peer_state(2)->survived_fencing);
 }
 

@@ -61,6 +61,33 @@ CASE(follower_tells_a_survivor_to_reset, as_follower, success_is_heard(), cycles
 CASE(survivor_without_corosync_is_told_to_reset, as_master, peers_are(N3, QD_STATE_NONE),
      success_is_heard(), cycles(2), is_told_to_reset())
 
+static void notice_is_written_at_once(void)
+{
+	success_is_heard();
+	assert_true(qd_notice_is_due(&m.s));
+	event(QD_INPUT_NOTICE, 50);
+	is_told_to_reset();
+	assert_false(qd_notice_is_due(&m.s));
+}
+
+CASE(reset_that_answers_the_notice_before_any_read_blames_the_device, as_follower,
+     notice_is_written_at_once(), resets_itself(), is(m.s.distrusted, N3), cycles(2 * SECOND),
+     assert_true(peer_fenced(peer_state(3))))
+CASE(notice_waits_for_a_read_after_one_that_has_failed, as_master, read_fails(QD_IO_ERROR),
+     success_is_heard(), event(QD_INPUT_NOTICE, 50), is(m.evictions, 0), cycle(),
+     is_told_to_reset())
+
+TEST(fence_qdisk_reports_no_success_before_the_disk_shows_silence, as_master)
+{
+	is(request(3), QD_FENCE_STATUS_ALLOWED);
+	m.first_hand = true;
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
+	stop_heartbeats(3, SECOND - 2);
+	is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_IN_PROGRESS);
+	cycles(3);
+	is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_DONE);
+}
+
 TEST(survivor_counts_as_fenced_when_it_is_silent_and_is_not_fenced_again, as_master)
 {
 	success_is_heard();
@@ -123,7 +150,8 @@ CASE(node_that_has_booted_during_the_operation_is_spared, as_master, boots(), cy
 CASE(node_that_has_booted_just_before_the_operation_is_spared, as_master, boots(),
      news.report.began_after_ms = m.tick_ms + 1, cycle(), success_is_heard(), is_left_alone())
 CASE(node_that_boots_after_the_success_is_spared, as_master, success_is_heard(),
-     stop_heartbeats(3, 3), m.heartbeating |= N3, boots(), is_left_alone())
+     stop_heartbeats(3, 3), m.heartbeating |= N3, boots(), reset_record(), is_left_alone(),
+     is(written()->ext.notices, 0))
 CASE(fencer_that_has_just_started_may_have_missed_the_start, as_master,
      news.listening_ms = news.report.began_after_ms - 1000, success_is_heard(), is_left_alone())
 CASE(fencer_that_has_just_met_another_may_have_missed_the_start, as_master,
@@ -133,7 +161,8 @@ CASE(old_incarnation_predates_any_operation, as_master, cycles(120 * SECOND),
      news.listening_ms = news.report.began_after_ms, success_is_heard(), cycles(2),
      is_told_to_reset())
 CASE(heartbeat_at_the_first_read_may_precede_the_loss_of_power, as_master, success_is_heard(),
-     cycle(), stop_heartbeats(3, SECOND), is(m.evictions, 0), is(m.s.distrusted, 0))
+     cycle(), stop_heartbeats(3, SECOND), is(m.kills + m.logged[QD_LOGMSG_NODE_UNDEAD], 0),
+     is(m.s.distrusted, 0))
 CASE(single_late_write_blames_no_device, as_master, success_is_heard(), cycles(2),
      stop_heartbeats(3, 10 * SECOND), is(m.s.distrusted, 0), is(m.fences, 0))
 CASE(reset_before_the_success_blames_no_device, as_master, resets_itself(), success_is_heard(),
@@ -222,12 +251,15 @@ CASE(reset_does_not_restore_the_trust, distrusted, resets_itself(), cycles(3), s
 CASE(silence_after_the_success_does_not_restore_the_trust, distrusted, success_is_heard(),
      stop_heartbeats(3, 2 * SECOND), is(m.s.distrusted, N3))
 
-TEST(success_of_a_distrusted_device_counts_once_the_disk_agrees, master_fencing_node_3)
+TEST(success_of_a_distrusted_device_counts_only_with_the_record_of_a_reset, master_fencing_node_3)
 {
 	qd_distrust(&m.s, 3, true);
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
 	is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_IN_PROGRESS);
-	cycle();
+	cycles(100 * SECOND);
+	assert_true(qd_success_is_unproven(&m.s, 3));
+	is(m.fences, 1);
+	resets_itself();
 	is(qd_fence_check(&m.s, 3), QD_FENCE_STATUS_DONE);
 }
 

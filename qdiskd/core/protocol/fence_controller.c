@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Leave a fencing to Pacemaker's controller where it has quorum.
+ *
+ * A request of qdiskd would bypass the scheduler, which notifies the clones, and could reset a node that
+ * is booting after the controller's request. See doc/protocol.txt, "Fencing through Pacemaker". */
+#include "internal.h"
+
+/* ---- Who asks the fencer ---- */
+
+/* Return true if this partition gets no vote until the peer has been fenced. */
+static bool vote_waits_for(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	if (qd_has(s->fence_first.nodes, id))
+		return true;
+	if (node_votes(&s->params, s->cs.members) >= s->cs.quorum || outage_votes(s, now_ms))
+		return false;
+	return !qd_guard_granted(&s->guard, now_ms) && guard_waits_for(s, id, now_ms);
+}
+
+/* Return true if the peer's slot would keep some later partition from voting. The mark of a view with all
+ * nodes conflicts with none. */
+static bool later_vote_depends_on(const struct qd_state *s, const struct qd_peer *m)
+{
+	const struct qd_status_ext *ext = &m->block.ext;
+
+	if (!m->readable || (ext->flags & QD_EXT_OUTAGE_MODE))
+		return true;
+	return (ext->flags & QD_EXT_VOTING) && (s->params.nodes & ~ext->view);
+}
+
+/* In the sync phase, corosync still reports the old quorum, and Pacemaker has not heard of the loss. */
+bool fencing_is_left_to_controller(const struct qd_state *s, uint32_t id, uint64_t now_ms)
+{
+	if (!s->means.controller_fences || !s->cs.connected || !s->cs.quorate)
+		return false;
+	if (s->cs.syncing && vote_waits_for(s, id, now_ms))
+		return false;
+	if (!s->means.current || !qd_has(s->means.spared & ~s->cs.members, id))
+		return true;
+	return !later_vote_depends_on(s, peer_of(s, id));
+}
+
+/* If the local Pacemaker cannot tell, the peer's last block shows whether it was part of the cluster. */
+bool fencing_keeps_off(const struct qd_state *s, uint32_t id)
+{
+	if (s->means.joined)
+		return qd_has(s->means.spared, id);
+	return s->means.has_cib && !(peer_of(s, id)->block.ext.flags & QD_EXT_PACEMAKER);
+}
+
+/* ---- Members ---- */
+
+/* A DC that fences itself takes its transition with it, and its successor finds the node fenced. It must
+ * therefore leave the membership first, so that the successor fences it. While corosync's traffic stands
+ * still, it may be leaving anyway, and a kill could reach it after its boot. */
+static void dc_remove(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+{
+	struct qd_fence_attempt *attempt = &peer_mut(s, id)->op.attempt;
+
+	if (attempt->has_killed || qd_traffic_stalled(s, now_ms))
+		return;
+	attempt->has_killed = true;
+	logmsg_add(out, QD_LOGMSG_FENCE_DC, id, 0, 0);
+	action_add(out, QD_ACT_KILL_PEER_COROSYNC)->node = id;
+}
+
+void member_hand_over(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+{
+	const uint64_t leaving_ms = 2 * ((uint64_t)s->params.token_ms + s->params.consensus_ms);
+	struct qd_fence_attempt *attempt = &peer_mut(s, id)->op.attempt;
+
+	if (!attempt->handed_over_ms)
+		attempt->handed_over_ms = now_ms;
+	if (attempt->terminates)
+		return;
+	if (s->means.dc == id && !s->fence_first.plain &&
+	    now_ms < attempt->handed_over_ms + leaving_ms) {
+		dc_remove(s, id, now_ms, out);
+		return;
+	}
+	attempt->terminates = true;
+	logmsg_add(out, QD_LOGMSG_FENCE_TERMINATE, id, 0, 0);
+}
+
+qd_mask qd_nodes_to_terminate(const struct qd_state *s)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, peers(s) & s->cs.members) {
+		const struct qd_peer *m = peer_of(s, id);
+
+		nodes |= qd_peer_being_fenced(m) && m->op.attempt.terminates ? qd_bit(id) : 0;
+	}
+	return nodes;
+}
