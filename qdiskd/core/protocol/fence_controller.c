@@ -73,7 +73,7 @@ void member_hand_over(struct qd_state *s, uint32_t id, uint64_t now_ms, struct q
 		attempt->handed_over_ms = now_ms;
 	if (attempt->terminates)
 		return;
-	if (s->means.dc == id && !s->fence_first.plain &&
+	if ((attempt->has_killed || (s->means.dc == id && !s->fence_first.plain)) &&
 	    now_ms < attempt->handed_over_ms + leaving_ms) {
 		dc_remove(s, id, now_ms, out);
 		return;
