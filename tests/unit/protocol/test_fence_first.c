@@ -146,10 +146,12 @@ TEST(new_daemon_waits_for_its_survey_and_then_believes_it, scheduler_must_fence)
 	m.in.fencing.fencer = QD_FENCER_NEEDS_QUORUM;
 	m.in.probe.progress.accounted = 0;
 	node_3_is_separated();
-	cycles(SECOND);
+	cycles(2);
 	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
 	m.in.fencing.unsurveyed = false;
 	m.in.fencing.fencer = QD_FENCER_READY;
+	m.in.fencing.means.joined = true;
+	immediate_cycle(60);
 	m.in.probe.progress.accounted = 7;
 	votes_at_once();
 }
