@@ -12,6 +12,7 @@ static void cib_check(const struct cib *cib)
 	qd_mask all = 0;
 
 	MUST(cib->timeout_ms <= QD_MS_MAX);
+	MUST(cib_recovery_judge(cib) <= CIB_RECOVERY_LAST);
 	MUST(cib->address_count <= CIB_ADDRESSES_MAX);
 	for (uint32_t i = 0; i < cib->address_count; i++)
 		MUST(cib->address[i].ss_family == AF_INET || cib->address[i].ss_family == AF_INET6);

@@ -19,6 +19,7 @@
 #include <sys/socket.h>
 
 #include "cib_limit.h"
+#include "cib_recovery.h"
 #include "qd_config.h"
 
 /** Pacemaker replaces this file by a rename on every change. It outlives a stopped Pacemaker. */
@@ -205,5 +206,14 @@ bool cib_fencing_may_only_isolate(const struct cib *cib);
 
 /** Return true if a device is known to leave a fenced node running, or to rely on its loss of quorum. */
 bool cib_fencing_may_leave_running(const struct cib *cib);
+
+/**
+ * Decide whether another program may fence a lost node before the scheduler has seen the loss.
+ * This takes linear time, and allocates nothing.
+ *
+ * @return CIB_RECOVERY_PLAIN only if the scheduler would fence that node too, and then plan the same
+ *         actions for the resources. When in doubt, it returns a reason why it might not.
+ */
+enum cib_recovery cib_recovery_judge(const struct cib *cib);
 
 #endif

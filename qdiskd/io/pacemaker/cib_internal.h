@@ -9,6 +9,7 @@
  *	cib_primitives.c  finding the fence devices among the resources, and what an edit would restart
  *	cib_devices.c     the parameters and targets of the fence devices
  *	cib_levels.c      the fencing levels
+ *	cib_recovery.c    whether it matters to the services who fences a lost node
  *	cib.c             the document, its limits and its nodes
  *
  * cib_change.c, cib_edit.c and service_disks.c build on them. No code may search the document once

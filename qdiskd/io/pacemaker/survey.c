@@ -70,6 +70,19 @@ bool survey_parse(const char *text, struct survey *ret)
 	if (!text || survey.state > SURVEY_RUNNING || survey.guests > QD_GUESTS_HA ||
 	    survey.cib_exceeds > CIB_LIMIT_LEVELS)
 		return false;
+
+	/* A newer helper may know more reasons. */
+	if (survey.recovery > CIB_RECOVERY_LAST || survey.state != SURVEY_RUNNING)
+		survey.recovery = CIB_RECOVERY_UNKNOWN;
 	*ret = survey;
 	return true;
+}
+
+void survey_carry_over(struct survey *survey, const struct survey *previous)
+{
+	if (survey->state != SURVEY_RUNNING)
+		return;
+	survey->cluster.unmanaged |= previous->cluster.unmanaged & survey->cluster.nodes.unclean;
+	if (survey->cluster.unmanaged && survey->recovery == CIB_RECOVERY_PLAIN)
+		survey->recovery = CIB_RECOVERY_MAINTENANCE;
 }

@@ -68,4 +68,13 @@ void survey_format(const struct survey *survey, char *ret_text, size_t size);
  */
 bool survey_parse(const char *text, struct survey *ret);
 
+/**
+ * Keep a lost node in maintenance until it is fenced or back. Pacemaker erases the transient attributes
+ * of such a node, so its mere loss could otherwise make `recovery` plain.
+ *
+ * @param[in,out] survey  the new survey
+ * @param previous        the one that it replaces
+ */
+void survey_carry_over(struct survey *survey, const struct survey *previous);
+
 #endif

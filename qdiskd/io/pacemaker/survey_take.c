@@ -35,6 +35,19 @@ static void timeouts_take(const struct cib *cib, struct survey *survey)
 		MIN(DEFAULT_TIMEOUT_MS, cib->timeout_ms ? cib->shortest_timeout_ms : UINT32_MAX);
 }
 
+/* The CIB file lacks the transient attributes of the nodes, and may be a moment behind. What crm_mon
+ * says about a resource must not count: it calls one blocked only because its node is lost. */
+static enum cib_recovery recovery_of(const struct cib *cib, const struct pacemaker_cluster *cluster)
+{
+	const enum cib_recovery stored = cib_recovery_judge(cib);
+
+	if (stored != CIB_RECOVERY_PLAIN)
+		return stored;
+	if (cluster->maintenance_mode || cluster->unmanaged)
+		return CIB_RECOVERY_MAINTENANCE;
+	return cluster->fencing_disabled ? CIB_RECOVERY_NO_FENCING : CIB_RECOVERY_PLAIN;
+}
+
 struct survey survey_take(struct runner *r, const struct cib *cib)
 {
 	struct survey survey = { .state = SURVEY_ABSENT };
@@ -63,6 +76,8 @@ struct survey survey_take(struct runner *r, const struct cib *cib)
 		return survey;
 	}
 	survey.state = code == 0 && cib ? SURVEY_RUNNING : SURVEY_UNCLEAR;
+	if (survey.state == SURVEY_RUNNING)
+		survey.recovery = recovery_of(cib, &survey.cluster);
 	survey.uses_keys = cib && uses_keys(cib);
 	survey.needs_quorum = !cib || cib_fencing_needs_quorum(cib, NULL);
 	if (code != 0 && cib) {

@@ -10,6 +10,7 @@
 
 static struct survey survey;
 static bool ended;
+static const char *n2_state; /* its attributes in the output of crm_mon */
 
 static void on_survey(void *arg, enum fence_msg kind, const char *text)
 {
@@ -33,6 +34,7 @@ static void setup(void)
 	(void)snprintf(path, sizeof(path), "%s:/usr/bin:/bin", in_dir(""));
 	fence_setup(path);
 	tools_fake();
+	n2_state = "online='true' maintenance='true'";
 }
 
 /* Take a survey while crm_mon prints these options and resources, and exits with this status. The
@@ -46,9 +48,9 @@ static void take(int exit_status, const char *options, const char *resources)
 	(void)snprintf(script, sizeof(script),
 		       "#!/bin/sh\necho \"<r><summary><cluster_options %s/></summary><nodes>"
 		       "<node name='n1' id='3' online='true' standby='true'/>"
-		       "<node name='n2' id='4' online='true' maintenance='true'/></nodes>"
+		       "<node name='n2' id='4' %s/></nodes>"
 		       "<resources>%s</resources></r>\"\nexit %d\n",
-		       options, resources, exit_status);
+		       options, n2_state, resources, exit_status);
 	file("crm_mon", 0755, script);
 	survey = (struct survey){ .state = SURVEY_PENDING };
 	ended = false;
@@ -125,6 +127,34 @@ TEST(running_pacemaker_takes_precedence_over_the_file, setup)
 	is(survey.cluster.nodes.online, qd_bit(3) | qd_bit(4));
 	is(survey.cluster.nodes.standby, qd_bit(3));
 	is(survey.cluster.unmanaged, qd_bit(4));
+}
+
+static enum cib_recovery recovery_with(int exit_status, const char *options, const char *n2)
+{
+	n2_state = n2;
+	take(exit_status, options, "<resource id='power' blocked='true' managed='false'/>");
+	return survey.recovery;
+}
+
+TEST(recovery_is_plain_only_if_the_file_and_a_running_pacemaker_agree, setup)
+{
+	cib_write("", DEVICE_FOR("power", "n2"));
+	is(recovery_with(0, "", "online='true'"), CIB_RECOVERY_PLAIN);
+	is(recovery_with(0, "", "online='true' maintenance='true'"), CIB_RECOVERY_MAINTENANCE);
+	is(recovery_with(0, "maintenance-mode='true'", ""), CIB_RECOVERY_MAINTENANCE);
+	is(recovery_with(0, "stonith-enabled='false'", ""), CIB_RECOVERY_NO_FENCING);
+	is(recovery_with(1, "", ""), CIB_RECOVERY_UNKNOWN);
+	is(recovery_with(PACEMAKER_NOT_RUNNING, "", ""), CIB_RECOVERY_UNKNOWN);
+	cib_write("", DEVICE_FOR("power", "n2") "<master/>");
+	is(recovery_with(0, "", "online='true'"), CIB_RECOVERY_PROMOTABLE);
+}
+
+TEST(loss_of_a_node_does_not_change_the_recovery, setup)
+{
+	cib_write("", DEVICE_FOR("power", "n2"));
+	is(recovery_with(0, "", "online='false' unclean='true'"), CIB_RECOVERY_PLAIN);
+	is(recovery_with(0, "", "online='false' unclean='true' maintenance='true'"),
+	   CIB_RECOVERY_MAINTENANCE);
 }
 
 TEST(file_of_a_stopped_pacemaker_does_not_suspend_fencing, setup)
