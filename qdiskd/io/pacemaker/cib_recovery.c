@@ -15,9 +15,9 @@
 
 /* ---- Settings ---- */
 
-#define MANAGED	     CIB_TRUE " default"
-#define NOT_BLOCKING "ignore stop restart restart-container standby fence demote"
-#define RECOVERING   "stop_start stop_only stop_unexpected"
+#define MANAGED	   CIB_TRUE " default"
+#define CONTINUING "ignore restart restart-container standby fence demote"
+#define RECOVERING "stop_start stop_unexpected"
 
 static const struct setting {
 	const char *name;
@@ -42,7 +42,8 @@ static const struct setting {
 	{ "then-action", "start", CIB_RECOVERY_ORDERED_STOP },
 	{ "restart-type", "ignore", CIB_RECOVERY_ORDERED_STOP },
 	{ "requires", "fencing unfencing", CIB_RECOVERY_STARTS_EARLY },
-	{ "on-fail", NOT_BLOCKING, CIB_RECOVERY_BLOCKS },
+	/* A failure on the lost node keeps the resource down for as long as its history is known. */
+	{ "on-fail", CONTINUING, CIB_RECOVERY_BLOCKS },
 	{ "multiple-active", RECOVERING, CIB_RECOVERY_BLOCKS },
 	{ "loss-policy", "stop demote fence", CIB_RECOVERY_BLOCKS },
 	{ "notify", CIB_FALSE, CIB_RECOVERY_NOTIFY },
@@ -57,7 +58,7 @@ static const struct setting {
 	{ "is-managed-default", MANAGED, CIB_RECOVERY_UNMANAGED },
 	{ "is_managed_default", MANAGED, CIB_RECOVERY_UNMANAGED },
 	{ "stop_orphan_resources", CIB_TRUE, CIB_RECOVERY_UNMANAGED },
-	{ "on_fail", NOT_BLOCKING, CIB_RECOVERY_BLOCKS },
+	{ "on_fail", CONTINUING, CIB_RECOVERY_BLOCKS },
 	{ "multiple_active", RECOVERING, CIB_RECOVERY_BLOCKS },
 	{ "master-max", "", CIB_RECOVERY_PROMOTABLE },
 	{ "master-node-max", "", CIB_RECOVERY_PROMOTABLE },

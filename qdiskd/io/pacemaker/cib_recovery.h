@@ -56,7 +56,7 @@ static inline const char *cib_recovery_text(enum cib_recovery recovery)
 	case CIB_RECOVERY_STARTS_EARLY:
 		return "a service does not require fencing";
 	case CIB_RECOVERY_BLOCKS:
-		return "a resource is set to block on failure";
+		return "a resource is set to block or stop on failure";
 	case CIB_RECOVERY_NOTIFY:
 		return "a resource has notify";
 	case CIB_RECOVERY_PROMOTABLE:
