@@ -45,7 +45,7 @@ $B/obj/tests/sim/report.o: extra_cppflags = -include $B/commit.h
 
 rig_programs := sampler split_brain_check mono nodereboot faultlun lunprobe fakedog mountwatch fetch pulse
 cluster_programs := cs_probe cman_tool_probe libcman_client libcman_limits local_user model_probe
-device_programs := test_aio test_aio_errors test_reopen_helper test_runner_hung test_watchdog lun_tool status_daemon
+device_programs := test_aio test_aio_errors test_reopen_helper test_runner_hung test_scheduler test_watchdog lun_tool status_daemon
 vm_programs := $T/vm/witness $T/vm/writer
 helpers := $(vm_programs) $T/rig/wallclock.so $T/rig/nopaths.so $(rig_programs:%=$T/rig/%) $(cluster_programs:%=$T/cluster/%) \
 	$(device_programs:%=$T/device/%) $T/model $T/demo/loopback.so
@@ -71,6 +71,8 @@ $T/rig/wallclock.so $T/rig/nopaths.so $T/demo/loopback.so:
 
 $(device_programs:%=$T/device/%): $T/device/%: $B/obj/tests/integration/device/%.o $(call obj,tests/integration/device/aio_lun.c) $T/fixtures.a $B/libqdisk.a
 	$(call link,-lcmocka $(libs))
+
+$T/device/test_scheduler: $(call obj,tests/integration/device/random_cib.c)
 
 $(vm_programs): $T/vm/%: $B/obj/tests/system/vm/%.o
 	$(call link)
@@ -284,7 +286,7 @@ with_races := $(wildcard $(addprefix tests/integration/cluster/,pacemaker/*.sh f
 define whole_soak
 	$(Q)$(submake) check TESTS=mutants
 	$(Q)MODEL_SOAK=1 $(run) $(check_model)
-	$(call parts,soak,sim memory cman unprivileged)
+	$(call parts,soak,sim scheduler memory cman unprivileged)
 	$(Q)$(submake) soak SOAK=fresh SECONDS=3600
 	$(Q)$(submake) soak-vm
 	$(Q)$(submake) soak SOAK=random SECONDS=1800
@@ -316,6 +318,13 @@ define soak_fresh
 	$(Q)tests/lib/tools/packages.sh --unit
 	$(Q)$(build) $T/sim
 	$(Q)BUILD=$B tests/sim/soak.sh --fresh $(SECONDS)
+endef
+
+# Compare the judgment of random CIBs with Pacemaker's scheduler. This takes five minutes.
+define soak_scheduler
+	$(Q)$(build) $T/device/test_scheduler
+	$(Q)SCHEDULER_SEED=$(or $(SEED),$$(date +%s)) SCHEDULER_COUNT=$(or $(COUNT),4000) TESTS_TELL=1 \
+		$(run) -t 3600 $T/device/test_scheduler
 endef
 
 # Run the README's two commands as in an ordinary container, where they skip what needs privileges.

@@ -42,6 +42,7 @@ jobs:
           - soak SOAK=model
           - soak SOAK=sim
           - soak SOAK=fresh SECONDS=3600
+          - soak SOAK=scheduler SEED=1
           - soak SOAK=unprivileged
           - soak SOAK=memory
           - soak SOAK=cman
