@@ -532,7 +532,7 @@ help:
 	@echo '  soak-vm         test storage and fencing on virtual machines; under an hour'
 	@echo '  soak            run all long tests; many hours; SOAK= selects:'
 	@echo '                    model sample sim memory cman random tasks days everyday'
-	@echo '                    pairs planned rounds reproducible sbuild debian12'
+	@echo '                    pairs planned rounds reproducible sbuild scheduler debian12'
 	@echo '                    unstable installed12 installed13 upgrade fresh unprivileged'
 
 -include $(shell find $B/obj -name '*.d' 2>/dev/null)

@@ -175,12 +175,14 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	struct daemon *d = arg;
 	struct pacemaker_watch *w = &d->pacemaker;
 	const uint64_t devices_before = devices_state(d);
-	const struct pacemaker_nodes before = w->survey.cluster.nodes;
+	const struct survey previous = w->survey;
+	const struct pacemaker_nodes before = previous.cluster.nodes;
 
 	if (kind != FENCE_MSG_SURVEY || !survey_parse(text, &w->survey)) {
 		log_line(LOG_DEBUG, "%s", text);
 		return;
 	}
+	survey_carry_over(&w->survey, &previous);
 	w->received = true;
 	if (memcmp(&before, &w->survey.cluster.nodes, sizeof(before)) != 0)
 		w->moved_ms = daemon_now_ms();
