@@ -2,7 +2,8 @@
 /* Keep the newest finding about each node's fence devices. See fence_proof.h.
  *
  * A finding names the devices by their digest, so a change voids a proof without any write. A false
- * success is a finding too, because it must replace the proof on nodes that were absent. */
+ * success is a finding too, because it must replace the proof on nodes that were absent, and make
+ * them distrust the devices. */
 #include "fence_proof.h"
 
 #include <inttypes.h>
@@ -14,6 +15,7 @@
 #include "clock.h"
 #include "context.h"
 #include "daemon.h"
+#include "fence_trust.h"
 #include "io/system/file.h"
 #include "io/system/log.h"
 
@@ -34,16 +36,37 @@ const struct cs_proof *fence_proof_of(const struct daemon *d, uint32_t id)
 	return proof->digest && proof->digest == d->fence_trust.digest[id - 1] ? proof : NULL;
 }
 
-/* Store a finding. It ends the distrust if it proves the devices after their false success. */
+bool fence_proof_is_refuted(const struct daemon *d, uint32_t id)
+{
+	const struct cs_proof *proof = &d->fence_proofs.newest.node[id - 1];
+
+	return proof->kind == CS_PROOF_REFUTED && qd_has(d->fence_trust.examined, id) &&
+	       proof->digest == d->fence_trust.digest[id - 1];
+}
+
 static void finding_store(struct daemon *d, uint32_t id, struct cs_proof finding)
 {
-	struct fence_proofs *p = &d->fence_proofs;
-	const bool was_refuted = p->newest.node[id - 1].kind == CS_PROOF_REFUTED;
+	d->fence_proofs.newest.node[id - 1] = finding;
+	d->fence_proofs.unsaved |= qd_bit(id);
+}
 
-	p->newest.node[id - 1] = finding;
-	p->unsaved |= qd_bit(id);
-	if (was_refuted && fence_proof_of(d, id)) {
-		qd_engine_distrust(&d->engine, id, false);
+static void refutation_note(struct fence_proofs *p, uint32_t id)
+{
+	p->distrusted |= qd_bit(id);
+	p->refuted_digest[id - 1] = p->newest.node[id - 1].digest;
+}
+
+/* Let the trust in a node's devices follow the newest finding about them. */
+static void finding_apply(struct daemon *d, uint32_t id)
+{
+	struct fence_proofs *p = &d->fence_proofs;
+
+	if (fence_proof_is_refuted(d, id)) {
+		if (!qd_has(fence_trust_distrusted(d), id))
+			fence_trust_adopt(d, id);
+		refutation_note(p, id);
+	} else if (qd_has(p->distrusted, id) && fence_proof_of(d, id)) {
+		fence_trust_end(d, id);
 		p->distrusted &= ~qd_bit(id);
 	}
 }
@@ -60,6 +83,20 @@ void fence_proof_record(struct daemon *d, uint32_t id, uint64_t incarnation,
 		      (struct cs_proof){ .wall_s = MIN(wall_s, CS_PROOF_WALL_MAX_S),
 					 .kind = kind,
 					 .digest = digest });
+	finding_apply(d, id);
+}
+
+/* Return true if no finding has told the other nodes of this distrust. It outlasts the addition of a
+ * device, which changes the digest. */
+static bool distrust_is_news(const struct daemon *d, uint32_t id)
+{
+	const struct fence_proofs *p = &d->fence_proofs;
+	const struct fence_trust *t = &d->fence_trust;
+
+	if (!qd_has(p->distrusted, id))
+		return true;
+	return qd_has(t->recorded, id) && p->refuted_digest[id - 1] != t->digest[id - 1] &&
+	       !fence_proof_of(d, id);
 }
 
 static void witness_consult(struct daemon *d, uint32_t id)
@@ -68,15 +105,13 @@ static void witness_consult(struct daemon *d, uint32_t id)
 	const struct qd_peer *m = &d->engine.state.peer[id - 1];
 	const uint32_t digest = d->fence_trust.digest[id - 1];
 
-	if (qd_has(d->engine.state.distrusted, id)) {
-		if (!qd_has(p->distrusted, id) || fence_proof_of(d, id))
-			fence_proof_record(d, id, /* incarnation */ 0, CS_PROOF_REFUTED, digest);
-		p->distrusted |= qd_bit(id);
-		return;
+	if (!qd_has(fence_trust_distrusted(d), id)) {
+		p->distrusted &= ~qd_bit(id);
+		if (m->witness.stopped_by_device && p->incarnation[id - 1] != m->block.incarnation)
+			fence_proof_record(d, id, m->block.incarnation, CS_PROOF_FENCING, digest);
+	} else if (distrust_is_news(d, id)) {
+		fence_proof_record(d, id, /* incarnation */ 0, CS_PROOF_REFUTED, digest);
 	}
-	p->distrusted &= ~qd_bit(id);
-	if (m->witness.stopped_by_device && p->incarnation[id - 1] != m->block.incarnation)
-		fence_proof_record(d, id, m->block.incarnation, CS_PROOF_FENCING, digest);
 }
 
 /* While a success is withheld, the end of the distrust would start another fencing. */
@@ -86,9 +121,11 @@ static void findings_exchange(struct daemon *d, qd_mask examined)
 
 	cs_proofs(d->cs, &d->fence_proofs.newest, &heard);
 	for_each_node (id, examined) {
-		if (cs_proof_is_newer(&heard.node[id - 1], &d->fence_proofs.newest.node[id - 1]) &&
-		    !d->engine.state.peer[id - 1].witness.withheld)
+		if (d->engine.state.peer[id - 1].witness.withheld)
+			continue;
+		if (cs_proof_is_newer(&heard.node[id - 1], &d->fence_proofs.newest.node[id - 1]))
 			finding_store(d, id, heard.node[id - 1]);
+		finding_apply(d, id);
 	}
 }
 
@@ -108,8 +145,10 @@ void fence_proof_begin(struct daemon *d)
 		d->fence_proofs.newest.node[id - 1] = proof;
 
 		/* A false success that has been recorded keeps its time. */
-		if (proof.kind == CS_PROOF_REFUTED)
-			d->fence_proofs.distrusted |= qd_bit(id);
+		if (proof.kind != CS_PROOF_REFUTED)
+			continue;
+		refutation_note(&d->fence_proofs, id);
+		d->fence_trust.unchecked |= qd_bit(id);
 	}
 }
 
@@ -153,7 +192,7 @@ void fence_proof_tick(struct daemon *d)
 	struct fence_proofs *p = &d->fence_proofs;
 	const uint64_t now_ms = daemon_now_ms();
 
-	for_each_node (id, examined & ~qd_bit(d->params.node_id))
+	for_each_node (id, examined)
 		witness_consult(d, id);
 	findings_exchange(d, examined);
 	if (p->unsaved && !p->helper.running && now_ms >= p->retry_ms)

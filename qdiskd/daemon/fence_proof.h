@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Remember when each node's fence devices were last seen to stop it, on all nodes and across restarts.
+ * A false success spreads in the same way, and makes every node distrust the devices.
  * The evidence comes from qdiskd/core/protocol/witness.c and from drill.h. */
 #ifndef QD_DAEMON_FENCE_PROOF_H
 #define QD_DAEMON_FENCE_PROOF_H
@@ -13,7 +14,8 @@ struct daemon;
 struct fence_proofs {
 	struct cs_proof_table newest;
 	qd_mask unsaved;    /* the nodes whose finding has not been written to its file */
-	qd_mask distrusted; /* the protocol's distrusted devices, as of the last tick */
+	qd_mask distrusted; /* the distrusted nodes for which a finding has said so */
+	uint32_t refuted_digest[QD_NODE_MAX]; /* at [node ID - 1], the digest in that finding */
 	/* At [node ID - 1], the last incarnation whose end has been recorded as a proof. */
 	uint64_t incarnation[QD_NODE_MAX];
 
@@ -37,6 +39,9 @@ void fence_proof_tick(struct daemon *d);
  */
 void fence_proof_record(struct daemon *d, uint32_t id, uint64_t incarnation,
 			enum cs_proof_kind kind, uint32_t digest);
+
+/** Return true if the newest finding is a false success of the node's present devices. */
+bool fence_proof_is_refuted(const struct daemon *d, uint32_t id);
 
 /** Return the proof that applies to the node's present devices, or NULL. It belongs to `d`. */
 const struct cs_proof *fence_proof_of(const struct daemon *d, uint32_t id);

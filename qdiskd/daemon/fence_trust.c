@@ -3,6 +3,7 @@
  * must not touch files. See fence_trust.h, and io/fence/trust.c for the records. */
 #include "fence_trust.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 #include <syslog.h>
@@ -29,18 +30,46 @@ static qd_mask mask_with(qd_mask nodes, uint32_t id, bool included)
 	return included ? nodes | qd_bit(id) : nodes & ~qd_bit(id);
 }
 
+qd_mask fence_trust_distrusted(const struct daemon *d)
+{
+	return d->engine.state.distrusted | d->fence_trust.own_distrusted;
+}
+
+static void distrust_set(struct daemon *d, uint32_t id, bool distrusted)
+{
+	d->fence_trust.adopted &= ~qd_bit(id);
+	if (id == d->params.node_id)
+		d->fence_trust.own_distrusted = mask_with(0, id, distrusted);
+	else
+		qd_engine_distrust(&d->engine, id, distrusted);
+}
+
+void fence_trust_adopt(struct daemon *d, uint32_t id)
+{
+	struct fence_trust *t = &d->fence_trust;
+
+	distrust_set(d, id, true);
+	t->adopted |= qd_bit(id);
+	t->adopted_digest[id - 1] = t->digest[id - 1];
+}
+
+void fence_trust_end(struct daemon *d, uint32_t id)
+{
+	distrust_set(d, id, false);
+}
+
 void fence_trust_begin(struct daemon *d)
 {
 	char path[QD_PATH_LEN];
 
-	for_each_node (id, peers(d)) {
+	for_each_node (id, d->params.nodes) {
 		(void)snprintf(path, sizeof(path), FENCE_FALSE_SUCCESS_FILE, FENCE_UNTRUSTED_DIR,
 			       id);
 		if (access(path, F_OK) != 0)
 			continue;
 		d->fence_trust.recorded |= qd_bit(id);
 		d->fence_trust.unchecked |= qd_bit(id);
-		qd_engine_distrust(&d->engine, id, true);
+		distrust_set(d, id, true);
 	}
 }
 
@@ -60,15 +89,13 @@ static void on_message(void *arg, enum fence_msg kind, const char *text)
 	t->examined |= qd_bit(t->node);
 	t->examined_ms[t->node - 1] = daemon_now_ms();
 	t->digest[t->node - 1] = digest;
-	if (t->node == d->params.node_id)
-		return;
 	t->powered_off = mask_with(t->powered_off, t->node, powered_off == '1');
 	t->recorded = mask_with(t->recorded, t->node, applies == '1');
 	(void)snprintf(t->devices[t->node - 1], STATUS_DEVICES_LEN, "%s", text + names_at);
 
-	/* A verdict that the protocol has reached in the meantime is newer, and is recorded next. */
-	if (qd_has(d->engine.state.distrusted, t->node) == t->was_distrusted)
-		qd_engine_distrust(&d->engine, t->node, applies == '1');
+	/* A verdict that has been reached in the meantime is newer, and is recorded next. */
+	if (qd_has(fence_trust_distrusted(d), t->node) == t->was_distrusted)
+		distrust_set(d, t->node, applies == '1');
 }
 
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -84,18 +111,21 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 
 static void task_start_if_idle(struct daemon *d, uint32_t id, uint64_t now_ms)
 {
-	const struct fence_task task =
+	struct fence_task task =
 		fence_task_of(&d->config, id, d->params.node_id, daemon_node_name(d, id));
 	struct fence_trust *t = &d->fence_trust;
 	const char *name = FENCE_TASK_TRUST_REVIEW;
+	char digest[sizeof("ffffffff")];
 
 	if (t->helper.running || now_ms < t->retry_ms[id - 1])
 		return;
 	t->node = id;
-	t->was_distrusted = qd_has(d->engine.state.distrusted, id);
+	t->was_distrusted = qd_has(fence_trust_distrusted(d), id);
 	t->due &= ~qd_bit(id);
 	if (t->was_distrusted != qd_has(t->recorded, id))
 		name = t->was_distrusted ? FENCE_TASK_TRUST_REVOKE : FENCE_TASK_TRUST_RESTORE;
+	(void)snprintf(digest, sizeof(digest), "%" PRIx32, t->adopted_digest[id - 1]);
+	task.proof = qd_has(t->adopted, id) ? digest : NULL;
 	t->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };
 	if (fence_helper_start(&t->helper, &d->runner, name, &task, now_ms) != 0)
 		on_done(d, FENCE_FAILED, now_ms);
@@ -123,13 +153,15 @@ void fence_trust_tick(struct daemon *d)
 {
 	struct fence_trust *t = &d->fence_trust;
 	const uint64_t now_ms = daemon_now_ms();
+	qd_mask due;
 
 	changes_notice(d);
-	for_each_node (id, (t->due | (d->engine.state.distrusted ^ t->recorded)) & peers(d))
+	due = t->due | (fence_trust_distrusted(d) ^ t->recorded);
+	for_each_node (id, due & peers(d))
 		task_start_if_idle(d, id, now_ms);
 
 	/* This node's own devices matter only for the status, so they come last. */
-	if (qd_has(t->due, d->params.node_id))
+	if (qd_has(due, d->params.node_id))
 		task_start_if_idle(d, d->params.node_id, now_ms);
 }
 

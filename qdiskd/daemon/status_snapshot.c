@@ -16,6 +16,7 @@
 #include "context.h"
 #include "daemon.h"
 #include "fence_proof.h"
+#include "fence_trust.h"
 #include "reload.h"
 #include "restart_pending.h"
 #include "status_thread.h"
@@ -347,14 +348,14 @@ static bool runs_unfenced(const struct status_node *row, const struct qd_state *
 }
 
 /* A record from an earlier daemon is shown only once it is known to apply to the present devices. */
-static void trust_fill(struct status_node *row, const struct fence_trust *trust,
-		       const struct qd_state *state)
+static void trust_fill(struct status_node *row, const struct daemon *d)
 {
+	const struct fence_trust *trust = &d->fence_trust;
 	const char *devices = trust->devices[row->id - 1];
 
-	row->unproven = qd_success_is_unproven(state, row->id);
 	row->distrusted[0] = '\0';
-	if (qd_has(state->distrusted & ~trust->unchecked, row->id))
+	if (qd_has(fence_trust_distrusted(d) & ~trust->unchecked, row->id) ||
+	    fence_proof_is_refuted(d, row->id))
 		(void)snprintf(row->distrusted, sizeof(row->distrusted), "%s",
 			       devices[0] ? devices : "name unknown");
 }
@@ -382,6 +383,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 
 		row->timeout = status_timeout_of(state, row->id, now_ms);
 		row->proof = proof_of(d, row->id);
+		trust_fill(row, d);
 		if (row->id == state->params.node_id) {
 			self_fill(row, state, now_ms);
 			row->guests = d->pacemaker.survey.guests;
@@ -390,7 +392,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 		peer_fill(row, state, now_ms);
 		fencing_fill(row, d, state);
 		row->reported_off = qd_has(d->fence_monitor.reported_off, row->id);
-		trust_fill(row, &d->fence_trust, state);
+		row->unproven = qd_success_is_unproven(state, row->id);
 		row->degraded = qd_has(d->fence_monitor.degraded, row->id);
 		row->device_ms = d->fence_monitor.took_ms[row->id - 1];
 		if (strcmp(row->device, d->fence_monitor.problem[row->id - 1]) != 0)
@@ -401,6 +403,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 		if (row->state == QD_STATE_INIT && row->missed == 0)
 			s->initializing |= qd_bit(row->id);
 	}
+	s->trust_unchecked = (d->fence_trust.unchecked & d->params.nodes) != 0;
 	s->state = state->role;
 	s->master = master;
 	s->visible = state->up | qd_bit(state->params.node_id);

@@ -254,8 +254,8 @@ struct remedy remedy_for_false_success(const struct status_snapshot *s, uint32_t
 	char name[STATUS_NAME_LEN];
 
 	return remedy_of("correct its address, plug or method, and check which machine it has "
-			 "switched; then prove it with 'qdisk-tool drill %s'",
-			 status_node_name(s, id, name));
+			 "switched; then prove it with 'qdisk-tool drill %s'%s",
+			 status_node_name(s, id, name), id == s->node_id ? " on another node" : "");
 }
 
 /* Refer to the node that has found the failure, because only that one has the details. */

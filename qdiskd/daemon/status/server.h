@@ -272,10 +272,11 @@ struct status_snapshot {
 	uint64_t pacemaker_ms; /* when that survey was last known to hold */
 	bool has_guests; /* the services are guests of Proxmox VE, and not Pacemaker's resources */
 	enum status_suspension suspension;
-	bool fences;	     /* the daemon is configured to fence failed nodes */
-	bool fences_first;   /* a lost node that still runs is fenced before the vote */
-	bool self_fences;    /* a node resets itself after a timeout without the disk */
-	uint32_t fence_node; /* target of the last fencing operation; 0 if none */
+	bool fences;	      /* the daemon is configured to fence failed nodes */
+	bool fences_first;    /* a lost node that still runs is fenced before the vote */
+	bool trust_unchecked; /* a stored false success may apply to the present fence devices */
+	bool self_fences;     /* a node resets itself after a timeout without the disk */
+	uint32_t fence_node;  /* target of the last fencing operation; 0 if none */
 	enum qd_fence_result fence_result;
 	uint64_t fence_ms; /* when that operation ended */
 	uint64_t cycles, late_ticks;

@@ -111,7 +111,7 @@ static qd_mask failing_devices(const struct status_snapshot *s)
 	return failing;
 }
 
-static qd_mask distrusted_devices(const struct status_snapshot *s)
+qd_mask service_distrusted(const struct status_snapshot *s)
 {
 	qd_mask nodes = 0;
 
@@ -138,8 +138,8 @@ static struct obstacle fencing_obstacle(const struct status_snapshot *s, struct 
 		return obstacle_of(OBSTACLE_NO_DEVICE, after.lost & cluster->no_device);
 	if (failing)
 		return obstacle_of(OBSTACLE_DEVICE_FAILS, failing);
-	if (after.unwitnessed && (after.lost & distrusted_devices(s)))
-		return obstacle_of(OBSTACLE_DISTRUSTED, after.lost & distrusted_devices(s));
+	if (after.unwitnessed && (after.lost & service_distrusted(s)))
+		return obstacle_of(OBSTACLE_DISTRUSTED, after.lost & service_distrusted(s));
 
 	if (alone && !(after.survivors & after.daemons))
 		return obstacle_of(OBSTACLE_DAEMON_NEEDED, after.survivors);

@@ -45,6 +45,9 @@ struct aftermath {
 /** Return the most important obstacle after this failure, or one of the kind OBSTACLE_NONE. */
 struct obstacle service_obstacle(const struct status_snapshot *s, struct aftermath after);
 
+/** Return the nodes whose fence devices have reported a false success. */
+qd_mask service_distrusted(const struct status_snapshot *s);
+
 /** Return true if this node is known to be cut off from shared storage, or is not unfenced yet. */
 bool service_lacks_storage(const struct status_snapshot *s);
 

@@ -60,6 +60,9 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 		qd_text_add(text, sizeof(text), "HAS SERVICES WITHOUT STORAGE on ");
 		status_add_nodes(text, sizeof(text), s, s->storage_lost);
 		qd_text_add(text, sizeof(text), ".");
+	} else if (service_distrusted(s)) {
+		qd_text_add(text, sizeof(text),
+			    "is NOT PROTECTED: a fence device has reported a false success.");
 	} else if (!status_can_predict(s, now_ms)) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");
@@ -71,6 +74,9 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 	} else if (s->unfenced) {
 		qd_text_add(text, sizeof(text),
 			    "is NOT PROTECTED: a node runs in another partition.");
+	} else if (s->trust_unchecked) {
+		qd_text_add(text, sizeof(text),
+			    "cannot be assessed: the fence devices have not been read yet.");
 	} else if (s->traffic_stalled) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: a failure may be in progress.");

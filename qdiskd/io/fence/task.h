@@ -150,7 +150,7 @@ struct fence_task {
 	const char *cib_path;	   /* CIB_FILE; another file in tests */
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */
 	const char *proof_dir;	   /* FENCE_PROOF_DIR; the helper program uses no other */
-	const char *proof;	   /* one line for FENCE_TASK_PROOF_SAVE; otherwise NULL */
+	const char *proof;	   /* for FENCE_TASK_PROOF_SAVE and _TRUST_REVOKE; or NULL */
 };
 
 /** Return a task with the default timeout and paths. `config` and `name` must outlive it. */

@@ -136,22 +136,39 @@ static void names_list(const char *lines, char *ret_names, size_t size)
 	qd_text_clean(ret_names);
 }
 
-/* ---- The tasks ---- */
-
-enum fence_outcome fence_trust_review(struct fence_session *s)
+/* Return true if the node has a record that applies. Name its devices if so, or else the present ones. */
+static bool record_compare(const struct fence_session *s, const char *present, char *ret_names,
+			   size_t size)
 {
-	char path[RECORD_PATH_LEN], present[RECORD_LEN], record[RECORD_LEN];
-	char names[FENCE_MSG_LEN / 2];
+	char path[RECORD_PATH_LEN], record[RECORD_LEN];
 	bool applies;
 
-	if (!devices_describe(s, present))
-		return FENCE_FAILED;
 	record_path(s, path);
 
 	/* A record that cannot be read names no device, and so applies to any. */
 	(void)file_read(record, sizeof(record), "%s", path);
 	applies = access(path, F_OK) == 0 && record_applies(record, present);
-	names_list(applies && record[0] ? record : present, names, sizeof(names));
+	names_list(applies && record[0] ? record : present, ret_names, size);
+	return applies;
+}
+
+bool fence_trust_is_revoked(struct fence_session *s, char *ret_names, size_t size)
+{
+	char present[RECORD_LEN];
+
+	return devices_describe(s, present) && record_compare(s, present, ret_names, size);
+}
+
+/* ---- The tasks ---- */
+
+enum fence_outcome fence_trust_review(struct fence_session *s)
+{
+	char present[RECORD_LEN], names[FENCE_MSG_LEN / 2];
+	bool applies;
+
+	if (!devices_describe(s, present))
+		return FENCE_FAILED;
+	applies = record_compare(s, present, names, sizeof(names));
 	fence_log(s, FENCE_MSG_RESULT, "%d %d %x %s",
 		  s->task.node_id != s->task.self_id && pacemaker_powers_off(s), applies,
 		  devices_digest(present), names);
@@ -165,6 +182,8 @@ enum fence_outcome fence_trust_revoke(struct fence_session *s)
 	int rc;
 
 	(void)devices_describe(s, present); /* a record with fewer devices applies for longer */
+	if (s->task.proof && strtoul(s->task.proof, NULL, 16) != devices_digest(present))
+		return fence_trust_review(s);
 	record_path(s, path);
 	(void)mkdir(s->task.untrusted_dir, 0755); /* on failure, the write below fails too */
 	rc = file_replace(path, 0600, FILE_SYNC, present, strlen(present));

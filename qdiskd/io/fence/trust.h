@@ -10,8 +10,13 @@
 /** Report whether the node's record applies to its present devices. This changes nothing. */
 enum fence_outcome fence_trust_review(struct fence_session *s);
 
-/** Record that one of the node's present devices has reported a false success, and report that. */
+/** Record that one of the node's present devices has reported a false success, and report that. If
+ * task.proof is set, it is a digest in hexadecimal, and devices with another one are only reviewed. */
 enum fence_outcome fence_trust_revoke(struct fence_session *s);
+
+/** Return true if the node's record applies to its present devices, and then write the names of those in
+ * question to the `size` bytes of `ret_names`. This is no task, and sends no result. */
+bool fence_trust_is_revoked(struct fence_session *s, char *ret_names, size_t size);
 
 /** Remove the node's record, if there is one, and report that. */
 enum fence_outcome fence_trust_restore(struct fence_session *s);

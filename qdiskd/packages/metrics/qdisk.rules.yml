@@ -27,6 +27,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} reports that a timeout threatens a node with fencing or a reset. Run 'qdisk-tool status'."
+      - alert: FenceDeviceFalseSuccess
+        expr: ha_cluster_qdisk_problem{problem="false-success"} == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports that a node has outlived its fencing, so shared data is not protected. Run 'qdisk-tool status'."
       - alert: QuorumAtRisk
         expr: >
           ha_cluster_qdisk_safe == 0 and ha_cluster_qdisk_quorate == 1
@@ -36,7 +41,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} reports that the cluster may not survive the next failure. Run 'qdisk-tool status'."
       - alert: QuorumDiskProblem
-        expr: ha_cluster_qdisk_problem{problem!~"corosync|timeout|quorum|next-failure|no-recovery"} == 1
+        expr: ha_cluster_qdisk_problem{problem!~"corosync|timeout|quorum|false-success|next-failure|no-recovery"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

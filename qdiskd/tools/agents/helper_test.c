@@ -11,6 +11,7 @@
 #include "fence_client.h"
 #include "io/config/config.h"
 #include "io/corosync/cs.h"
+#include "io/fence/trust.h"
 #include "io/system/host.h"
 #include "tools/client/exit_status.h"
 #include "tools/client/text.h"
@@ -41,6 +42,7 @@ struct subject {
 	uint32_t self_id;	  /* 0 if it is not known */
 	const char *node;	  /* the only node to test, or NULL */
 	unsigned tested, passed;
+	bool has_liar; /* a device of a selected node has reported a false success */
 };
 
 /* `configured` is false if the node has no method, and Pacemaker's devices were not examined. */
@@ -74,6 +76,22 @@ static bool lacks_pacemaker_device(const struct subject *t, struct fence_session
 	return cib && !cib_has_fencing(cib, fence_session_cib_node(s));
 }
 
+/* Return true, and say so, if a device of the node has reported a false success. It would pass a test. */
+static bool false_success_print(const struct fence_task *task)
+{
+	struct fence_session *s =
+		fence_helper_session_new(task, NULL, fence_helper_note_print, NULL);
+	char devices[STATUS_DEVICES_LEN];
+	const bool revoked = s && fence_trust_is_revoked(s, devices, sizeof(devices));
+
+	if (revoked)
+		(void)printf(
+			"%s CANNOT BE FENCED RELIABLY: its fence device (%s) has reported a false success; correct it, and prove it with 'qdisk-tool drill %s' on another node\n",
+			task->name, devices[0] ? devices : "name unknown", task->name);
+	fence_session_free(s);
+	return revoked;
+}
+
 /* Test the devices of one node, and report the outcome to the daemon. */
 static void node_test(struct subject *t, uint32_t id, const char *name)
 {
@@ -83,8 +101,10 @@ static void node_test(struct subject *t, uint32_t id, const char *name)
 	char problem[STATUS_REASON_LEN] = "", id_text[16];
 	enum fence_outcome outcome = FENCE_FAILED;
 	struct fence_session *s;
+	const bool has_lied = false_success_print(&task);
 	bool lacks_device;
 
+	t->has_liar |= has_lied;
 	if (t->pacemaker && !tests_pacemaker(t, id) && !methods)
 		return;
 	s = fence_helper_session_new(&task, NULL, fence_helper_note_print, problem);
@@ -93,8 +113,9 @@ static void node_test(struct subject *t, uint32_t id, const char *name)
 	else if (s)
 		outcome = fence_test(s);
 	lacks_device = s && !methods && outcome == FENCE_UNDEFINED && lacks_pacemaker_device(t, s);
-	verdict_print(s && !node ? fence_session_cib_name(s) : name,
-		      lacks_device ? FENCE_FAILED : outcome, methods || t->pacemaker);
+	if (!has_lied)
+		verdict_print(s && !node ? fence_session_cib_name(s) : name,
+			      lacks_device ? FENCE_FAILED : outcome, methods || t->pacemaker);
 	fence_session_free(s);
 	(void)snprintf(id_text, sizeof(id_text), "%u", id);
 
@@ -142,7 +163,7 @@ static int nodes_test(struct subject *t, const char *file)
 	if (!t->tested)
 		return tool_error(TOOL_NO, "%s: no such node in %s", t->node ? t->node : "all",
 				  file ? file : CONFIG_COROSYNC);
-	return t->passed == t->tested ? TOOL_OK : TOOL_NO;
+	return t->passed == t->tested && !t->has_liar ? TOOL_OK : TOOL_NO;
 }
 
 int fence_helper_test_fence(struct qd_config *config, const char *file, const char *node)

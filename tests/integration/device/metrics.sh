@@ -4,7 +4,8 @@
 # rules and dashboard find their series in it. Prints TAP.
 #
 # A real Prometheus scrapes four targets in a private network namespace: "well" is healthy, "ill"
-# has nearly every problem, "doomed" has a running timeout and no quorum, and "down" has no daemon.
+# has nearly every problem, "doomed" has a running timeout, a false success and no quorum, and "down"
+# has no daemon.
 #
 # Environment: BUILD  directory of the built programs (default build/)
 set -u

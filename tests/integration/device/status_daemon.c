@@ -125,8 +125,10 @@ int main(int argc, char **argv)
 	if (strcmp(argv[2], "failing") == 0)
 		add_failures(&snapshot);
 	snapshot.corosync.quorate = strcmp(argv[2], "blocked") != 0 && !doomed;
-	if (doomed)
+	if (doomed) {
 		snapshot.node[1].timeout = STATUS_TIMEOUT_PATH;
+		(void)snprintf(snapshot.node[1].distrusted, STATUS_DEVICES_LEN, "bmc2");
+	}
 	for (;;) {
 		struct pollfd asked = { .fd = status_fd(status), .events = POLLIN };
 

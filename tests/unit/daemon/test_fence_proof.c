@@ -112,6 +112,29 @@ CASE(proof_of_another_configuration_does_not_count, unproven,
      peer_reports(LONG_AGO_S, CS_PROOF_DRILL, DIGEST + 1), is(proof_kind(), CS_PROOF_NONE))
 CASE(false_success_that_a_peer_saw_voids_the_proof, proven,
      peer_reports(later_s(), CS_PROOF_REFUTED, DIGEST), is(proof_kind(), CS_PROOF_NONE))
+CASE(false_success_that_a_peer_saw_reaches_the_protocol_and_keeps_its_time, unproven,
+     peer_reports(LONG_AGO_S, CS_PROOF_REFUTED, DIGEST), tick(), is(d.engine.state.distrusted, N2),
+     assert_string_equal(saved, "1000 3 00000abc"), is(is_sent(), false))
+CASE(false_success_of_other_devices_is_not_adopted, unproven,
+     peer_reports(LONG_AGO_S, CS_PROOF_REFUTED, DIGEST + 1), is(d.engine.state.distrusted, 0),
+     d.fence_trust.digest[1]++, tick(), is(d.engine.state.distrusted, N2))
+CASE(node_learns_that_its_own_device_has_lied_and_is_proven, unproven, d.params.node_id = 2,
+     peer_reports(LONG_AGO_S, CS_PROOF_REFUTED, DIGEST), is(d.fence_trust.own_distrusted, N2),
+     peer_reports(later_s(), CS_PROOF_DRILL, DIGEST), is(fence_trust_distrusted(&d), 0))
+CASE(failed_drill_causes_distrust, unproven, fence_proof_record(&d, 2, 7, CS_PROOF_REFUTED, DIGEST),
+     is(d.engine.state.distrusted, N2))
+CASE(witnessed_fencing_ends_an_adopted_distrust, unproven,
+     peer_reports(LONG_AGO_S, CS_PROOF_REFUTED, DIGEST), d.engine.state.distrusted = 0,
+     n2->witness.stopped_by_device = true, tick(), is(d.engine.state.distrusted, 0),
+     is(proof_kind(), CS_PROOF_FENCING))
+CASE(changed_device_is_not_distrusted_again, distrusted, d.fence_trust.digest[1]++,
+     d.engine.state.distrusted = 0, tick(), is(d.engine.state.distrusted, 0))
+CASE(distrust_that_outlasts_a_further_device_is_sent_again, distrusted, is(is_sent(), true),
+     d.fence_trust.recorded = N2, d.fence_trust.digest[1]++, tick(), is(is_sent(), true),
+     is(fence_proof_is_refuted(&d, 2), true), tick(), is(is_sent(), false))
+CASE(proof_ends_the_distrust_when_its_configuration_arrives, distrusted,
+     d.fence_trust.recorded = N2, peer_reports(later_s(), CS_PROOF_DRILL, DIGEST + 1),
+     d.fence_trust.digest[1]++, tick(), is(d.engine.state.distrusted, 0))
 CASE(invalid_findings_are_ignored, proven, peer_reports(later_s(), CS_PROOF_REFUTED + 1, DIGEST),
      peer_reports(UINT64_MAX, CS_PROOF_REFUTED, DIGEST), is(proof_kind(), CS_PROOF_FENCING))
 CASE(false_success_replaces_a_proof_from_the_future, unproven,

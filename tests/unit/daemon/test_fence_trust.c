@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Tests of when qdiskd/daemon/fence_trust.c has the record of a false success written, removed and
  * compared with the devices, with a simulated clock. */
+#include <stdio.h>
 #include <string.h>
 
 #include "daemon_fixture.h"
@@ -8,11 +9,13 @@
 enum { N2 = 2 }; /* a mask */
 
 static const char *task_name; /* of the running helper */
+static char task_digest[16];
 
 int fence_helper_start(struct fence_helper *helper, struct runner *runner, const char *name,
 		       const struct fence_task *task, uint64_t now_ms)
 {
-	(void)runner, (void)task, (void)now_ms;
+	(void)runner, (void)now_ms;
+	(void)snprintf(task_digest, sizeof(task_digest), "%s", task->proof ? task->proof : "");
 	helper->running = true;
 	task_name = name;
 	return 0;
@@ -86,6 +89,14 @@ CASE(false_success_during_a_review_is_not_lost, trusted, cib_changes(),
 CASE(record_that_cannot_be_written_is_retried_later, trusted, d.engine.state.distrusted = N2,
      next_task_is(FENCE_TASK_TRUST_REVOKE), helper_answers(NULL), next_task_is(""),
      clock_ms += 60000, next_task_is(FENCE_TASK_TRUST_REVOKE))
+CASE(own_witness_is_recorded_for_any_devices, recorded, is(task_digest[0], 0))
+CASE(adopted_distrust_ends_if_the_devices_have_changed_meanwhile, trusted, fence_trust_adopt(&d, 2),
+     next_task_is(FENCE_TASK_TRUST_REVOKE), assert_string_equal(task_digest, "abc"),
+     helper_answers("1 0 abd bmc2"), is(d.engine.state.distrusted, 0), next_task_is(""))
+CASE(node_keeps_a_record_of_its_own_devices, trusted, fence_trust_adopt(&d, 1),
+     next_task_is(FENCE_TASK_TRUST_REVOKE), helper_answers("0 1 def bmc1"), next_task_is(""),
+     is(fence_trust_distrusted(&d), 1), fence_trust_end(&d, 1),
+     next_task_is(FENCE_TASK_TRUST_RESTORE))
 
 TEST(event_locates_the_names_of_the_devices, trusted)
 {

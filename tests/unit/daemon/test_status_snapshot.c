@@ -68,6 +68,16 @@ TEST(snapshot_has_the_rivals_and_the_flags_of_all_blocks, setup)
 	is(s->restarted, 3), is(s->outage.announced, 2), is(s->outage.rivals, 6);
 }
 
+TEST(own_distrusted_device_is_shown_once_the_devices_have_been_read, setup)
+{
+	d.fence_trust.own_distrusted = d.fence_trust.unchecked = 1;
+	take();
+	is(s->trust_unchecked, true), is(s->node[0].distrusted[0], 0);
+	d.fence_trust.unchecked = 0;
+	take();
+	is(s->trust_unchecked, false), has(s->node[0].distrusted, "name unknown");
+}
+
 static void reason_is(const char *code, const char *text)
 {
 	take();

@@ -106,3 +106,17 @@ CASE(unknown_agent_claims_no_loss_of_power, trusted,
 CASE(watchdog_claims_no_loss_of_power, trusted,
      cib_write(NVPAIR("have-watchdog", "true"), BMC("bmc", "a")),
      answers(fence_trust_review, "0 0 bmc\n"))
+
+static bool is_revoked_for_digest(unsigned long wanted)
+{
+	struct fence_session *s = session_for(2);
+	char text[32];
+
+	(void)snprintf(text, sizeof(text), "%lx", wanted);
+	s->task.proof = text;
+	is(fence_trust_revoke(s), FENCE_SUCCEEDED);
+	return fence_trust_is_revoked(session_for(2), text, sizeof(text));
+}
+
+CASE(finding_of_a_peer_is_recorded_only_for_its_devices, trusted,
+     is(is_revoked_for_digest(digest + 1), false), is(is_revoked_for_digest(digest), true))

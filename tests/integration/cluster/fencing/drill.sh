@@ -179,7 +179,20 @@ changed_device_is_no_longer_proven() {
 	all_show 2 null
 }
 
+# is_unprotected NODE: succeed if all tools on that node warn of the device of n2.
+is_unprotected() {
+	await 60 status_is "$1" '"\(.safe) \(.verdict)"' "false is NOT PROTECTED: a fence device has reported a false success."
+	false_successes_are "$1" 1
+	await 30 node_exec "$1" test -e /var/lib/qdisk/untrusted/false-success.2
+	refute tool "$1" test-fence
+	said "n2 CANNOT BE FENCED RELIABLY"
+	refute said "n2 can be fenced"
+	refute node_exec "$1" "$RIG_BUILD/check_qdisk" > "$RIG_ST/output"
+	said "QDISK CRITICAL"
+}
+
 wrong_plug_is_found_and_voids_the_proof() {
+	local n
 	bmc_miswire 2 1
 	drill_start 1 n2
 	node_returns 2
@@ -190,7 +203,18 @@ wrong_plug_is_found_and_voids_the_proof() {
 	[ "$(event_count "spare power 0")" = 1 ]
 	! uses_pacemaker || service_is_unharmed
 	all_show 2 null
-	await 30 false_successes_are 1 1
+	for n in $(all_nodes); do is_unprotected "$n"; done
+}
+
+# No other daemon runs, so the distrust can only come from the node's own files.
+distrust_outlasts_a_restart_of_all_daemons() {
+	qdiskd_stop 2
+	qdiskd_stop 1
+	qdiskd_start 2
+	is_unprotected 2
+	qdiskd_start 1
+	await 90 all_vote
+	is_unprotected 1
 }
 
 drill_after_recabling_ends_the_distrust() {
@@ -198,6 +222,7 @@ drill_after_recabling_ends_the_distrust() {
 	spare_bmc_switches 2
 	right_device_is_proven_on_all_nodes
 	for n in $(all_nodes); do await 30 false_successes_are "$n" 0; done
+	for n in $(all_nodes); do await 60 tool "$n" test-fence; done
 }
 
 # With method=cycle, fence_ipmilan reports success as soon as the BMC has accepted the command.
@@ -296,6 +321,7 @@ for kind in $KINDS; do
 	scenario drill_is_refused_in_maintenance
 	scenario real_fencing_proves_the_device
 	scenario wrong_plug_is_found_and_voids_the_proof
+	scenario distrust_outlasts_a_restart_of_all_daemons
 	scenario drill_after_recabling_ends_the_distrust
 	has_cluster_conf || scenario short_fence_delay_is_reported
 	scenario device_that_reports_too_early_is_not_proven
