@@ -88,6 +88,45 @@ bool status_members_need_disk(const struct status_snapshot *s)
 	       !status_has_vote_without_disk(s);
 }
 
+bool status_needs_vote(const struct status_snapshot *s, qd_mask side)
+{
+	return status_votes_of(s, side) < s->corosync.quorum;
+}
+
+static bool survivors_need_vote(const struct status_snapshot *s)
+{
+	for_each_node (id, s->corosync.members) {
+		if (status_needs_vote(s, s->corosync.members & ~qd_bit(id)))
+			return true;
+	}
+	return !s->corosync.members;
+}
+
+static const char *why_scheduler_fences(const struct status_snapshot *s)
+{
+	const struct survey *p = &s->pacemaker;
+
+	if (!s->fences)
+		return "qdiskd is configured not to fence";
+	if (!p->cluster.freezes)
+		return "no-quorum-policy is not freeze";
+	if (p->needs_quorum || p->may_leave_running)
+		return "the fencing may leave the node running";
+	return cib_recovery_text(p->recovery);
+}
+
+struct status_fencing_order status_fencing_order(const struct status_snapshot *s)
+{
+	if (s->pacemaker.state != SURVEY_RUNNING || s->suspension != STATUS_NOT_SUSPENDED)
+		return (struct status_fencing_order){ .reason = NULL };
+	if (!s->fences_first)
+		return (struct status_fencing_order){ .reason = why_scheduler_fences(s) };
+	if (!survivors_need_vote(s))
+		return (struct status_fencing_order){ .reason = "the survivors need no vote" };
+	return (struct status_fencing_order){ .qdiskd_first = true,
+					      .reason = cib_recovery_text(CIB_RECOVERY_PLAIN) };
+}
+
 bool status_quorate(const struct status_snapshot *s)
 {
 	return s->corosync.connected && s->corosync.quorate;

@@ -44,6 +44,18 @@ bool status_has_vote_without_disk(const struct status_snapshot *s);
 /** Return true if the members would lose quorum if they all lost the quorum disk. */
 bool status_members_need_disk(const struct status_snapshot *s);
 
+/** Return true if `side` would need the quorum disk's vote to be quorate. */
+bool status_needs_vote(const struct status_snapshot *s, qd_mask side);
+
+/** Who fences a lost node that may still run services. */
+struct status_fencing_order {
+	bool qdiskd_first;  /* qdiskd, before the vote; otherwise Pacemaker's scheduler, after it */
+	const char *reason; /* a static clause; NULL if Pacemaker is not known to fence at all */
+};
+
+/** Return which way this cluster takes after the failure of one member, and why. */
+struct status_fencing_order status_fencing_order(const struct status_snapshot *s);
+
 /** Return true if corosync responds and reports quorum. */
 bool status_quorate(const struct status_snapshot *s);
 

@@ -404,6 +404,20 @@ static void put_pacemaker(struct out *o, const struct status_snapshot *s, uint64
 	put_close(o, '}');
 }
 
+static void put_fencing_order(struct out *o, const struct status_snapshot *s)
+{
+	const struct status_fencing_order order = status_fencing_order(s);
+
+	if (!order.reason) {
+		put_null(o, "fencing_order");
+		return;
+	}
+	put_open(o, "fencing_order", '{');
+	put_text(o, "by", order.qdiskd_first ? "qdiskd" : "scheduler", SHORT_MAX_BYTES);
+	put_text(o, "text", order.reason, NAME_MAX_BYTES);
+	put_close(o, '}');
+}
+
 /* The nodes are listed by kind, because a member for each node would not fit into the largest reply. */
 static void put_guests(struct out *o, const struct status_snapshot *s)
 {
@@ -451,6 +465,7 @@ size_t status_json(const struct status_snapshot *snapshot, uint64_t now_ms, char
 	put_counts(&o, &snapshot->counts);
 	put_daemon(&o, snapshot);
 	put_pacemaker(&o, snapshot, now_ms);
+	put_fencing_order(&o, snapshot);
 	put_guests(&o, snapshot);
 	put_rest(&o, snapshot, now_ms);
 	put_proofs(&o, snapshot);

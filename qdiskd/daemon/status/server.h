@@ -273,7 +273,7 @@ struct status_snapshot {
 	bool has_guests; /* the services are guests of Proxmox VE, and not Pacemaker's resources */
 	enum status_suspension suspension;
 	bool fences;	      /* the daemon is configured to fence failed nodes */
-	bool fences_first;    /* a lost node that still runs is fenced before the vote */
+	bool fences_first;    /* the settings let qdiskd fence before the vote, and not Pacemaker */
 	bool trust_unchecked; /* a stored false success may apply to the present fence devices */
 	bool self_fences;     /* a node resets itself after a timeout without the disk */
 	uint32_t fence_node;  /* target of the last fencing operation; 0 if none */

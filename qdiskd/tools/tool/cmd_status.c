@@ -265,6 +265,19 @@ static void show_power_proofs(const struct screen *s, json_object *r, bool can)
 	screen_wrap(s, 0, 0, text);
 }
 
+static void show_fencing_order(const struct screen *s, json_object *r)
+{
+	const bool first = strcmp(reply_string(r, "fencing_order.by"), "qdiskd") == 0;
+	char text[384];
+
+	if (!reply_get(r, "fencing_order"))
+		return;
+	(void)snprintf(text, sizeof(text), "%s the vote: %.256s",
+		       first ? "qdiskd fences before" : "Pacemaker fences after",
+		       reply_string(r, "fencing_order.text"));
+	screen_wrap(s, 0, 0, text);
+}
+
 /* ---- Effect of each possible failure ---- */
 
 static void show_title(const struct screen *s, const char *title)
@@ -352,7 +365,7 @@ static bool is_left_out(const char *name)
 {
 	return qd_text_is_one_of(
 		name, strlen(name),
-		"version if_lost safe verdict problems powers sum_us reason fence_proofs");
+		"version if_lost safe verdict problems powers sum_us reason fence_proofs fencing_order");
 }
 
 /* Return the length of a member name without a unit suffix such as "_ms" or "_us". */
@@ -518,6 +531,7 @@ int tool_status_show(const char *reply, const struct screen *screen, bool detail
 		show_nodes(screen, r);
 		show_power_proofs(screen, r, /* can */ true);
 		show_power_proofs(screen, r, /* can */ false);
+		show_fencing_order(screen, r);
 		show_losses(screen, reply_get(r, "if_lost"));
 		show_proofs(screen, r);
 	}

@@ -83,7 +83,7 @@ TEST(status_request_gets_one_json_object_and_the_connection_closes, setup)
 		"\"io_late\":4,\"io_late_vote_kept\":3},\"daemon\":{\"program\":\"\",\"inode\":0,"
 		"\"file\":\"\",\"read_s\":0},\"config_rejected\":null,\"next_start\":null,"
 		"\"restart\":null,\"restart_risk\":null,\"maintenance_s\":0,\"fencing_suspended\":null,"
-		"\"pacemaker\":null,\"last_fence\":{\"node\":2,"
+		"\"pacemaker\":null,\"fencing_order\":null,\"last_fence\":{\"node\":2,"
 		"\"result\":\"success\",\"age_ms\":1200},\"cycles\":1234,\"late_ticks\":1,"
 		"\"uptime_ms\":12345,\"fence_proofs\":[]}";
 	json_object *o = request_json("status");

@@ -290,6 +290,31 @@ TEST(winner_of_a_partition_is_said_to_wait_if_it_fences_first, setup)
 	assert_shows("n2                n1 keeps quorum");
 }
 
+static void pair_with_plain_services(void)
+{
+	setup();
+	two_nodes();
+	snapshot.fences = snapshot.pacemaker.cluster.freezes = true;
+	snapshot.pacemaker.state = SURVEY_RUNNING;
+	snapshot.pacemaker.recovery = CIB_RECOVERY_PLAIN;
+	snapshot.pacemaker.cluster.nodes.online = 3;
+}
+
+#define SCHEDULER "Pacemaker fences after the vote: "
+
+CASE(screen_says_that_qdiskd_fences_first, pair_with_plain_services, snapshot.fences_first = true,
+     assert_shows("qdiskd fences before the vote: all services are plain"),
+     snapshot.corosync.quorum = 1, assert_shows(SCHEDULER "the survivors need no vote"))
+CASE(screen_says_why_the_scheduler_fences, pair_with_plain_services,
+     snapshot.pacemaker.recovery = CIB_RECOVERY_UNKNOWN,
+     assert_shows(SCHEDULER "Pacemaker's configuration is unknown"),
+     assert_shows("network           n1 or n2 keeps quorum"),
+     snapshot.pacemaker.may_leave_running = true,
+     assert_shows(SCHEDULER "the fencing may leave the node running"),
+     snapshot.pacemaker.cluster.freezes = false,
+     assert_shows(SCHEDULER "no-quorum-policy is not freeze"), snapshot.fences = false,
+     assert_shows(SCHEDULER "qdiskd is configured not to fence"))
+
 /* ---- Each remedy fits its situation ---- */
 
 /* n2 has left the membership of a pair, and is still writing heartbeats. */
