@@ -203,6 +203,7 @@ static void vote_fill(struct daemon *d, const struct qd_state *state)
 	};
 	s->restarted = flagged_nodes(state, QD_EXT_COROSYNC_RESTARTED);
 	s->fenced_first = state->fence_first.nodes;
+	s->unfenceable = state->fence_first.unfenceable;
 	s->starting = starting_of(state);
 	snapshot_corosync(d);
 }

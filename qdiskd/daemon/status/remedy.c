@@ -169,6 +169,9 @@ const char *remedy_for_vote_reason(const struct status_snapshot *s)
 		{ "fencing-first",
 		  "if this persists, repair the cluster network or the fence device, or power the "
 		  "lost node off and run 'qdisk-tool fence-ack --all' on the master" },
+		{ "lost-node-cannot-be-fenced",
+		  "repair the cluster network, or power the lost node off; if Pacemaker then shows it "
+		  "as unclean, run 'qdisk-tool fence-ack --all' on the master" },
 		{ "io-pending heartbeat-overdue disk-failing disk-unresponsive",
 		  "check this node's connection to the quorum disk" },
 		{ "score-insufficient",
@@ -291,10 +294,14 @@ struct remedy remedy_for_obstacle(const struct status_snapshot *s, struct obstac
 	case OBSTACLE_OFFLINE:
 		return remedy_of("start Pacemaker on %s, or check its log if it is running", name);
 	case OBSTACLE_NO_DEVICE:
+	case OBSTACLE_UNFENCEABLE:
+		if (s->pacemaker.cluster.fencing_disabled)
+			return remedy_of("%s", remedy_for_suspension(STATUS_SUSPENDED_DISABLED));
 		return remedy_of("enable or configure a fence device for %s in Pacemaker", name);
 	case OBSTACLE_DEVICE_FAILS:
 		return remedy_for_failing_devices(s, obstacle.nodes);
 	case OBSTACLE_DISTRUSTED:
+	case OBSTACLE_NO_WITNESS:
 		return remedy_for_false_success(s, qd_lowest(obstacle.nodes));
 	case OBSTACLE_DAEMON_NEEDED:
 		return remedy_of("run 'qdisk-tool status' on %s", name);

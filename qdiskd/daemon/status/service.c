@@ -125,6 +125,24 @@ static struct obstacle obstacle_of(enum obstacle_kind kind, qd_mask nodes)
 	return (struct obstacle){ .kind = kind, .nodes = nodes };
 }
 
+/* Return what would keep the survivors from the vote until an administrator acts. Under freeze, a lost
+ * node keeps its services. One that runs on obeys the notice of a false success, and records that. */
+static struct obstacle vote_obstacle(const struct status_snapshot *s, struct aftermath after)
+{
+	const struct pacemaker_cluster *cluster = &s->pacemaker.cluster;
+	const qd_mask hosts = after.lost & cluster->nodes.online;
+	const qd_mask unfenceable = cluster->fencing_disabled ? hosts : hosts & cluster->no_device;
+	const qd_mask liars = hosts & service_distrusted(s) & ~unfenceable;
+
+	if (!cluster->freezes || !after.needs_vote || after.unwitnessed)
+		return obstacle_of(OBSTACLE_NONE, 0);
+	if (after.run_on && unfenceable)
+		return obstacle_of(OBSTACLE_UNFENCEABLE, unfenceable);
+	if (!after.run_on && liars)
+		return obstacle_of(OBSTACLE_NO_WITNESS, liars);
+	return obstacle_of(OBSTACLE_NONE, 0);
+}
+
 static struct obstacle fencing_obstacle(const struct status_snapshot *s, struct aftermath after)
 {
 	const struct pacemaker_cluster *cluster = &s->pacemaker.cluster;
@@ -193,6 +211,8 @@ struct obstacle service_obstacle(const struct status_snapshot *s, struct afterma
 	if (s->pacemaker.state == SURVEY_RUNNING)
 		found = pacemaker_obstacle(s, after);
 	if (found.kind == OBSTACLE_NONE)
+		found = vote_obstacle(s, after);
+	if (found.kind == OBSTACLE_NONE)
 		found = fencing_obstacle(s, after);
 	if (found.kind != OBSTACLE_NONE)
 		return found;
@@ -246,6 +266,14 @@ void service_obstacle_add(const struct status_snapshot *s, struct obstacle obsta
 	case OBSTACLE_DISTRUSTED:
 		qd_text_add(text, size, "a success of the fence device of %s would prove nothing",
 			    names);
+		break;
+	case OBSTACLE_NO_WITNESS:
+		qd_text_add(text, size,
+			    "the fence device of %s is distrusted, and silence proves nothing",
+			    names);
+		break;
+	case OBSTACLE_UNFENCEABLE:
+		qd_text_add(text, size, "%s cannot be fenced", names);
 		break;
 	case OBSTACLE_FENCE_DELAY:
 		qd_text_add(text, size, "a fence device's delay may get both nodes fenced");

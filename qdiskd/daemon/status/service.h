@@ -14,18 +14,20 @@
 struct obstacle {
 	enum obstacle_kind {
 		OBSTACLE_NONE,
-		OBSTACLE_UNKNOWN,	/* Pacemaker's state is not known, so there may be one */
-		OBSTACLE_CIB_LIMIT,	/* the CIB is too large, so its fencing cannot be used */
-		OBSTACLE_MAINTENANCE,	/* Pacemaker is in maintenance mode */
-		OBSTACLE_WINDOW,	/* a maintenance window delays fencing; without Pacemaker */
-		OBSTACLE_UNCLEAN,	/* Pacemaker reports `nodes` as unclean */
-		OBSTACLE_UNMANAGED,	/* `nodes` are in maintenance */
-		OBSTACLE_STANDBY,	/* the survivors, `nodes`, are in standby */
-		OBSTACLE_STOPPING,	/* the survivors, `nodes`, are shutting down */
-		OBSTACLE_OFFLINE,	/* Pacemaker is not online on the survivors, `nodes` */
-		OBSTACLE_NO_DEVICE,	/* `nodes` have no fence device */
-		OBSTACLE_DEVICE_FAILS,	/* a fence device of `nodes` fails */
-		OBSTACLE_DISTRUSTED,	/* nothing could check a distrusted device of `nodes` */
+		OBSTACLE_UNKNOWN,      /* Pacemaker's state is not known, so there may be one */
+		OBSTACLE_CIB_LIMIT,    /* the CIB is too large, so its fencing cannot be used */
+		OBSTACLE_MAINTENANCE,  /* Pacemaker is in maintenance mode */
+		OBSTACLE_WINDOW,       /* a maintenance window delays fencing; without Pacemaker */
+		OBSTACLE_UNCLEAN,      /* Pacemaker reports `nodes` as unclean */
+		OBSTACLE_UNMANAGED,    /* `nodes` are in maintenance */
+		OBSTACLE_STANDBY,      /* the survivors, `nodes`, are in standby */
+		OBSTACLE_STOPPING,     /* the survivors, `nodes`, are shutting down */
+		OBSTACLE_OFFLINE,      /* Pacemaker is not online on the survivors, `nodes` */
+		OBSTACLE_NO_DEVICE,    /* `nodes` have no fence device */
+		OBSTACLE_DEVICE_FAILS, /* a fence device of `nodes` fails */
+		OBSTACLE_DISTRUSTED,   /* nothing could check a distrusted device of `nodes` */
+		OBSTACLE_NO_WITNESS, /* the vote waits, because the silence of `nodes` proves nothing */
+		OBSTACLE_UNFENCEABLE,	/* it waits, because `nodes` run on and cannot be fenced */
 		OBSTACLE_DAEMON_NEEDED, /* fencing needs a qdiskd on `nodes`, and there is none */
 		OBSTACLE_FENCE_DELAY, /* a device's delay may cancel the lead in a race to fence */
 		OBSTACLE_NO_STORAGE,  /* the survivors `nodes` have no access to shared storage */
@@ -40,6 +42,8 @@ struct aftermath {
 	qd_mask lost;	   /* the nodes that must be fenced; 0 if only the quorum disk has failed */
 	qd_mask daemons;   /* the nodes on which qdiskd was running before the failure */
 	bool unwitnessed;  /* the quorum disk could not show that the lost nodes have stopped */
+	bool run_on;	   /* the lost nodes are only cut off, and still write heartbeats */
+	bool needs_vote;   /* the survivors' own votes are too few */
 };
 
 /** Return the most important obstacle after this failure, or one of the kind OBSTACLE_NONE. */

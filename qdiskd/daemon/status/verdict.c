@@ -66,11 +66,11 @@ void put_verdict(struct out *o, const struct status_snapshot *s, uint64_t now_ms
 	} else if (!status_can_predict(s, now_ms)) {
 		qd_text_add(text, sizeof(text),
 			    "cannot be assessed: this node cannot access the quorum disk.");
+	} else if (status_freeze_is_unsafe(s)) {
+		qd_text_add(text, sizeof(text), "is NOT PROTECTED: a service could run twice.");
 	} else if (harm > HARM_UNKNOWN || would_not_start(s) || s->strays || s->two_node ||
 		   takeover_blocked(s)) {
 		qd_text_add(text, sizeof(text), "would NOT survive the next failure.");
-	} else if (status_freeze_is_unsafe(s)) {
-		qd_text_add(text, sizeof(text), "is NOT PROTECTED: a service could run twice.");
 	} else if (s->unfenced) {
 		qd_text_add(text, sizeof(text),
 			    "is NOT PROTECTED: a node runs in another partition.");

@@ -64,7 +64,9 @@ TEST(snapshot_has_the_rivals_and_the_flags_of_all_blocks, setup)
 	state->own.block.ext.flags = QD_EXT_COROSYNC_RESTARTED;
 	n2->block.ext.flags = QD_EXT_COROSYNC_RESTARTED | QD_EXT_OUTAGE_MODE;
 	state->outage.race.rivals = 6;
+	state->fence_first.unfenceable = 4;
 	take();
+	is(s->unfenceable, 4);
 	is(s->restarted, 3), is(s->outage.announced, 2), is(s->outage.rivals, 6);
 }
 

@@ -64,6 +64,11 @@ TEST(only_an_intact_record_shows_a_self_fencing, empty_history)
 	assert_false(qd_history_has_self_fence(history));
 }
 
+CASE(history_record_may_have_the_vote_reason_of_a_later_release, empty_history,
+     qd_history_put(history, &(struct qd_history_record){ .cycle = 1, .reason = UINT8_MAX }),
+     assert_true(qd_history_read(history, 3, &out)), is(out.recent_count, 1),
+     is(out.recent[0].reason, UINT8_MAX))
+
 TEST(history_record_round_trips, empty_history)
 {
 	struct qd_history_record r = full_record();
