@@ -162,11 +162,21 @@ static bool all_is_quiet(const struct daemon *d, uint64_t now_ms)
 	return true;
 }
 
+static void left_off_update(struct fence_monitor *r, const struct qd_state *s)
+{
+	for_each_node (id, r->left_off) {
+		if (qd_has(s->cs.members, id) ||
+		    s->peer[id - 1].block.incarnation != r->left_off_incarnation[id - 1])
+			r->left_off &= ~qd_bit(id);
+	}
+}
+
 void fence_monitor_tick(struct daemon *d)
 {
 	const struct fence_monitor *r = &d->fence_monitor;
 	uint64_t now_ms = daemon_now_ms();
 
+	left_off_update(&d->fence_monitor, &d->engine.state);
 	if (!all_is_quiet(d, now_ms)) {
 		fence_monitor_stop(d);
 		return;

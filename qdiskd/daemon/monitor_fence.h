@@ -28,6 +28,10 @@ struct fence_monitor {
 	 * which that is news. power_query.c clears the second set. */
 	qd_mask reported_on, power_news;
 
+	/* Set by request_fence.c: the nodes that could not be switched on after a fencing and have not
+	 * returned, and their last incarnations. */
+	qd_mask left_off;
+	uint64_t left_off_incarnation[QD_NODE_MAX];
 	/* Set by unfence.c: this node's reservation key is missing, or cannot be read. */
 	bool own_key_fails;
 	/* Set by pacemaker_watch.c: this node is online in Pacemaker. */
@@ -37,7 +41,8 @@ struct fence_monitor {
 /** Schedule the first test of each peer's fence devices, at startup and after a reload. */
 void fence_monitor_reset(struct daemon *d);
 
-/** Start a test if one is due. Call this at each tick. */
+/** Start a test if one is due, and notice the return of nodes that were left off. Call this at each
+ * tick. */
 void fence_monitor_tick(struct daemon *d);
 
 /** Cancel and postpone the running test, if any, because a fence device may be needed. */

@@ -181,6 +181,17 @@ size_t on_fence_result(const struct request *q)
 	return reply(q, "ok", "the result is recorded");
 }
 
+size_t on_fence_left_off(const struct request *q)
+{
+	const struct qd_peer *m = peer_named(q);
+
+	if (!m)
+		return refuse(q, QD_FENCE_STATUS_NO_SUCH_NODE);
+	q->d->fence_monitor.left_off |= qd_bit(q->id);
+	q->d->fence_monitor.left_off_incarnation[q->id - 1] = m->block.incarnation;
+	return reply(q, "ok", "the node is recorded as off");
+}
+
 /* ---- Confirmations ---- */
 
 /* Name the nodes whose newer data a start of this partition would discard. */

@@ -24,6 +24,9 @@ size_t on_fence_result(const struct request *q);
  * "rebooted" if a reboot has made that needless, and otherwise "may". */
 size_t on_fence_wait(const struct request *q);
 
+/** "NODE": the helper could not switch the node on again after its fencing. The reply is "ok". */
+size_t on_fence_left_off(const struct request *q);
+
 /** "NODE": the reply "ok" has the node's incarnation, or 0 if that is unknown. */
 size_t on_fence_incarnation(const struct request *q);
 

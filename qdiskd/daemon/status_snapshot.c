@@ -405,6 +405,7 @@ static void nodes_fill(struct daemon *d, const struct qd_state *state, uint64_t 
 			s->initializing |= qd_bit(row->id);
 	}
 	s->trust_unchecked = (d->fence_trust.unchecked & d->params.nodes) != 0;
+	s->left_off = d->fence_monitor.left_off & d->params.nodes;
 	s->state = state->role;
 	s->master = master;
 	s->visible = state->up | qd_bit(state->params.node_id);

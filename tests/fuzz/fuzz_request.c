@@ -158,10 +158,10 @@ static void daemon_fill(struct fuzz *f)
 static bool is_known_request(const char *request)
 {
 	static const char *const commands[] = {
-		"fence-begin",	    "fence-wait",	 "fence-power",	   "fence-list",
-		"fence-missing",    "fence-result",	 "fence-ack",	   "drill",
-		"reload",	    "reload-wait",	 "maintenance",	   "fence-tested",
-		"maintenance-wait", "fence-incarnation", "fence-heartbeat"
+		"fence-begin",	  "fence-wait",	      "fence-power",	   "fence-list",
+		"fence-missing",  "fence-result",     "fence-ack",	   "drill",
+		"reload",	  "reload-wait",      "maintenance",	   "fence-tested",
+		"fence-left-off", "maintenance-wait", "fence-incarnation", "fence-heartbeat"
 	};
 	size_t size = strcspn(request, " ");
 

@@ -185,6 +185,7 @@ struct status_snapshot {
 	qd_mask unfenced;     /* nodes that run in another partition, and may still have services */
 	qd_mask fenced_first; /* lost nodes that must be fenced before this node votes */
 	qd_mask unfenceable; /* lost nodes that must stop before that, because nothing can fence them */
+	qd_mask left_off;  /* fenced nodes that could not be switched on again */
 	qd_mask restarted; /* nodes whose blocks have QD_EXT_COROSYNC_RESTARTED */
 	struct qd_timings timings;
 	uint64_t path_timeout_ms; /* UINT64_MAX means never */

@@ -8,6 +8,7 @@
 
 #include "io/config/known_agents.h"
 #include "io/pacemaker/tools.h"
+#include "io/system/clock.h"
 
 /* ---- What Pacemaker's success proves ---- */
 
@@ -98,12 +99,6 @@ static uint64_t device_timeout_ms(struct fence_session *s)
 	return MAX(s->task.base_timeout_ms, cib ? cib->timeout_ms : 0);
 }
 
-static uint64_t operation_limit_ms(struct fence_session *s)
-{
-	return cib_operation_limit_ms(fence_session_cib(s), fence_session_cib_node(s),
-				      s->task.base_timeout_ms);
-}
-
 /* Return the node's only device if its reboot may be requested in halves, or NULL. With several devices,
  * the fencer might use one for "off" and another for "on". */
 static const struct cib_device *device_with_halves(struct fence_session *s)
@@ -123,18 +118,29 @@ static const struct cib_device *device_with_halves(struct fence_session *s)
 	return fence_agent_has_halves(s, FENCE_IN_CIB, found->agent) ? found : NULL;
 }
 
-static void power_on(struct fence_session *s)
+static bool power_on_request(struct fence_session *s, void *timeout_ms)
 {
 	struct runner_job job;
 
-	if (pacemaker_power_on(&s->runner, fence_session_cib_name(s), device_timeout_ms(s),
-			       operation_limit_ms(s), &job) == 0)
-		return;
+	if (pacemaker_power_on(&s->runner, fence_session_cib_name(s), *(uint64_t *)timeout_ms,
+			       fence_operation_limit_ms(s), &job) == 0)
+		return true;
 	failure_log(s, &job);
-	fence_log(s, FENCE_MSG_REASON,
-		  "%s could not be switched on again after fencing, so it may stay off; "
-		  "switch it on manually",
-		  s->task.name);
+	return false;
+}
+
+/* Under Pacemaker, an agent waits for a refused "on" until the request times out. The timeout is therefore
+ * shortened to leave room for repetitions, but not below twice the time that "off" has taken. */
+static void power_on(struct fence_session *s, enum fence_outcome outcome, uint64_t off_ms)
+{
+	uint64_t timeout_ms = MIN(device_timeout_ms(s), MAX(device_timeout_ms(s) / 3, 2 * off_ms));
+
+	s->left_off = !fence_second_half(s, outcome, power_on_request, &timeout_ms);
+	if (s->left_off)
+		fence_log(s, FENCE_MSG_REASON,
+			  "%s could not be switched on again after fencing, so it may stay off; "
+			  "switch it on manually",
+			  s->task.name);
 }
 
 /* A cluster that has a CIB uses Pacemaker, so a later attempt may find it running. */
@@ -148,7 +154,7 @@ static enum fence_outcome absence_outcome(struct fence_session *s, int code)
 
 enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 {
-	const struct cib_device *halved = device_with_halves(s);
+	const struct cib_device *halved;
 	enum fence_outcome outcome;
 	struct runner_job job;
 	int code;
@@ -161,13 +167,15 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 			  s->task.name);
 		return FENCE_FAILED;
 	}
+	fence_keep_off_check(s, FENCE_IN_CIB);
+	halved = device_with_halves(s);
 	if (halved) {
 		/* From here on, the daemon must let this process run to its end. */
 		fence_signals_defer();
 		fence_log(s, FENCE_MSG_DEVICE, "0 0 %s", halved->agent);
 	}
 	code = pacemaker_fence(&s->runner, fence_session_cib_name(s), s->task.leave_off || halved,
-			       device_timeout_ms(s), operation_limit_ms(s), &job);
+			       device_timeout_ms(s), fence_operation_limit_ms(s), &job);
 	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
 		return absence_outcome(s, code);
 	if (code != 0) {
@@ -176,10 +184,8 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 		return FENCE_FAILED;
 	}
 	outcome = fence_pacemaker_accept(s);
-	if (halved) {
-		fence_answer_early(s, outcome);
-		power_on(s);
-	}
+	if (halved)
+		power_on(s, outcome, clock_now_ms() - job.start_ms);
 	return outcome;
 }
 

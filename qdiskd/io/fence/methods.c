@@ -142,7 +142,8 @@ static bool method_turn_off(struct fence_session *s, uint32_t index,
 		const struct step step = step_of(s, "fence", index, method->device, progress->done);
 		const enum agent_action action = agent_args_action(step.args);
 		const bool split = action == AGENT_ACTION_REBOOT && progress->two_passes;
-		const bool off = split || step_leaves_off(s, &step);
+		const bool off = split || step_leaves_off(s, &step) ||
+				 (action == AGENT_ACTION_REBOOT && s->found_off);
 
 		if (action == AGENT_ACTION_ON)
 			continue;
@@ -175,6 +176,8 @@ static bool step_turns_on(struct fence_session *s, const struct step *step,
 	/* Storage access is returned only as configured, and only to a node that has lost power. */
 	if (effect == FENCE_EFFECT_STORAGE)
 		return action == AGENT_ACTION_ON && fenced && progress->power;
+	if (s->found_off)
+		return false;
 	if (action == AGENT_ACTION_ON)
 		return true;
 
@@ -186,22 +189,87 @@ static bool step_turns_on(struct fence_session *s, const struct step *step,
 	       fence_agent_metadata(s, FENCE_IN_CONF, step->agent)->has_on;
 }
 
-/* Run the second pass. A failure here does not undo the fencing. */
-static void method_turn_on(struct fence_session *s, uint32_t index,
-			   const struct qd_fence_method *method, const struct progress *progress,
-			   bool fenced)
+/* The second pass over a method. */
+struct second_pass {
+	uint32_t index;
+	const struct qd_fence_method *method;
+	bool pending[QD_DEVICES_MAX]; /* the devices that have yet to be turned on */
+	bool verifies;		      /* a success must not be contradicted by the status */
+	bool has_power;		      /* a device that switches the power has been turned on */
+};
+
+static bool step_switches_power(struct fence_session *s, const struct step *step)
 {
-	for (uint32_t i = 0; i < method->device_count; i++) {
-		const struct step step = step_of(s, "switch on", index, method->device, i);
+	return fence_agent_effect(s, FENCE_IN_CONF, step->agent, step->args) == FENCE_EFFECT_POWER;
+}
+
+static bool step_stays_off(struct fence_session *s, const struct step *step)
+{
+	char error[RUNNER_TAIL + 1];
+
+	if (!step_switches_power(s, step) ||
+	    fence_agent_awaits_power(s, FENCE_IN_CONF, step->agent) ||
+	    fence_agent_status(s, step->agent, step->args, error) != FENCE_STATUS_OFF)
+		return false;
+	step_log(s, step, "no effect");
+	return true;
+}
+
+static bool pending_turn_on(struct fence_session *s, void *arg)
+{
+	struct second_pass *pass = arg;
+	bool complete = true;
+
+	for (uint32_t i = 0; i < pass->method->device_count; i++) {
+		const struct step step =
+			step_of(s, "switch on", pass->index, pass->method->device, i);
 		const bool configured = agent_args_action(step.args) == AGENT_ACTION_ON;
 
-		if (step_turns_on(s, &step, progress, fenced) &&
-		    !step_run(s, &step, configured ? NULL : "on"))
-			fence_log(
-				s, FENCE_MSG_REASON,
-				"%s: device %u.%u could not be switched on again after fencing, so the node may stay off; switch it on manually",
-				s->task.name, index, i);
+		if (!pass->pending[i])
+			continue;
+		pass->pending[i] = !step_run(s, &step, configured ? NULL : "on") ||
+				   (pass->verifies && step_stays_off(s, &step));
+		pass->has_power |= !pass->pending[i] && step_switches_power(s, &step);
+		complete &= !pass->pending[i];
 	}
+	return complete;
+}
+
+static void pending_report(struct fence_session *s, const struct second_pass *pass)
+{
+	for (uint32_t i = 0; i < pass->method->device_count; i++) {
+		const struct step step =
+			step_of(s, "switch on", pass->index, pass->method->device, i);
+
+		if (!pass->pending[i])
+			continue;
+		s->left_off |= pass->verifies && !pass->has_power && step_switches_power(s, &step);
+		fence_log(
+			s, FENCE_MSG_REASON,
+			"%s: device %u.%u could not be switched on again after fencing, so the node may stay off; switch it on manually",
+			s->task.name, pass->index, i);
+	}
+}
+
+/* Run the second pass. A failure here does not undo the fencing. If the fencing has failed, the node still
+ * has power, and no repetition delays the next method. */
+static void method_turn_on(struct fence_session *s, uint32_t index,
+			   const struct qd_fence_method *method, const struct progress *progress,
+			   enum fence_outcome outcome)
+{
+	const bool fenced = progress->done == method->device_count;
+	struct second_pass pass = { .index = index,
+				    .method = method,
+				    .verifies = outcome != FENCE_FAILED };
+
+	for (uint32_t i = 0; i < method->device_count; i++) {
+		const struct step step = step_of(s, "switch on", index, method->device, i);
+
+		pass.pending[i] = step_turns_on(s, &step, progress, fenced);
+	}
+	if (outcome == FENCE_FAILED ? !pending_turn_on(s, &pass)
+				    : !fence_second_half(s, outcome, pending_turn_on, &pass))
+		pending_report(s, &pass);
 }
 
 /* Return the outcome of a method whose devices have all succeeded. */
@@ -259,10 +327,8 @@ static enum fence_outcome method_run(struct fence_session *s, uint32_t index,
 	progress.two_passes = has_two_passes(s, method);
 	fenced = method_turn_off(s, index, method, &progress);
 	outcome = fenced ? method_outcome(s, index, &progress) : FENCE_FAILED;
-	if (progress.two_passes && progress.done > 0) {
-		fence_answer_early(s, outcome);
-		method_turn_on(s, index, method, &progress, fenced);
-	}
+	if (progress.two_passes && progress.done > 0)
+		method_turn_on(s, index, method, &progress, outcome);
 	return outcome;
 }
 
@@ -274,6 +340,7 @@ enum fence_outcome fence_methods(struct fence_session *s)
 		step_log(s, &(struct step){ .verb = "fence", .agent = "" }, "error no method");
 		return FENCE_UNDEFINED;
 	}
+	fence_keep_off_check(s, FENCE_IN_CONF);
 	for (uint32_t i = 0; i < victim->method_count && !fence_stop_requested(); i++) {
 		enum fence_outcome outcome = method_run(s, i, &victim->method[i]);
 

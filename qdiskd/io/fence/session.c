@@ -115,3 +115,9 @@ const char *fence_session_cib_name(struct fence_session *s)
 
 	return node ? node->name : s->task.name;
 }
+
+uint64_t fence_operation_limit_ms(struct fence_session *s)
+{
+	return cib_operation_limit_ms(fence_session_cib(s), fence_session_cib_node(s),
+				      s->task.base_timeout_ms);
+}

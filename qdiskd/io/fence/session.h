@@ -4,7 +4,8 @@
  *	session.c	the context, and its messages
  *	agent.c		run one fence agent; determine its effect and its timeout
  *	methods.c	fence and unfence a node with its devices in cluster.conf
- *	halves.c	report a fencing between the two halves of a reboot
+ *	halves.c	report a fencing between the two halves of a reboot, and repeat the second
+ *	keep_off.c	find out whether somebody has switched off a node that is to stay off
  *	device_test.c	test those devices, and record the ones that cannot be trusted
  *	by_pacemaker.c	have Pacemaker fence a node with its devices in the CIB
  *	pacemaker_devices.c
@@ -52,8 +53,10 @@ struct fence_session {
 	fence_heartbeat_fn heartbeat; /* for fence_test(); NULL if no daemon can be asked */
 	fence_msg_fn on_message;
 	void *arg;
+	bool left_off; /* a result: the node was turned off, and could not be turned on again */
 
 	/* Private to this directory. */
+	bool found_off; /* see fence_keep_off_check() */
 	struct runner runner;
 	char metadata_agent[QD_NODE_NAME_LEN]; /* the agent that `metadata` describes; "" if none */
 	enum fence_source metadata_source;
@@ -100,6 +103,9 @@ const struct cib_node *fence_session_cib_node(struct fence_session *s);
 
 /** Return Pacemaker's name of the task's node, or task.name if that is not known. */
 const char *fence_session_cib_name(struct fence_session *s);
+
+/** Return how long an operation against the task's node may take; see cib_operation_limit_ms(). */
+uint64_t fence_operation_limit_ms(struct fence_session *s);
 
 /** Send a message, which is truncated to FENCE_MSG_LEN - 1 bytes. */
 __attribute__((format(printf, 3, 4))) void fence_log(const struct fence_session *s,
@@ -172,8 +178,28 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
  * configured otherwise. The caller may then send those two actions itself. */
 bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, const char *agent);
 
-/** Send a success as FENCE_MSG_OUTCOME, if the task wants an early answer. */
-void fence_answer_early(const struct fence_session *s, enum fence_outcome outcome);
+/** Return true if the agent succeeds with "on" only after its device has reported that state. */
+bool fence_agent_awaits_power(struct fence_session *s, enum fence_source source, const char *agent);
+
+/** One attempt to turn on the devices that are still off. Return true if none is left. */
+typedef bool (*fence_turn_on_fn)(struct fence_session *s, void *arg);
+
+/**
+ * Carry out the second half of a reboot, and repeat it after pauses until it succeeds, the node is back, or
+ * the limit of an operation has passed. A session without `heartbeat` makes only one attempt.
+ *
+ * @param outcome  of the first half. A success is sent as FENCE_MSG_OUTCOME: at once if the task wants
+ *                 an early answer, and otherwise before the first pause.
+ * @return true if an attempt has succeeded, or the node is back
+ */
+bool fence_second_half(struct fence_session *s, enum fence_outcome outcome,
+		       fence_turn_on_fn turn_on, void *arg);
+
+/* ---- keep_off.c ---- */
+
+/** If the task has `keeps_off`, ask the node's devices in `source` for their status. If they report it as
+ * off, set `found_off` and task.leave_off. */
+void fence_keep_off_check(struct fence_session *s, enum fence_source source);
 
 /* ---- methods.c ---- */
 

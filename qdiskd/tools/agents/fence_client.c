@@ -72,3 +72,10 @@ void fence_client_tested(const char *socket, const char *node, enum fence_outcom
 
 	ask(socket, reply, "fence-tested %s %d %s", node, (int)outcome, problem);
 }
+
+void fence_client_left_off(const char *socket, uint32_t node_id)
+{
+	char reply[MESSAGE_LEN];
+
+	ask(socket, reply, "fence-left-off %" PRIu32, node_id);
+}

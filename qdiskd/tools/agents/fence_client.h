@@ -37,4 +37,7 @@ bool fence_client_heartbeat(const char *socket, const char *node, uint64_t *ret_
 void fence_client_tested(const char *socket, const char *node, enum fence_outcome outcome,
 			 const char *problem);
 
+/** Report for the status that the node could not be switched on again after its fencing. */
+void fence_client_left_off(const char *socket, uint32_t node_id);
+
 #endif

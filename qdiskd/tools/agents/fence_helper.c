@@ -13,6 +13,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "daemon/status/server.h"
+#include "fence_client.h"
 #include "io/corosync/cs.h"
 #include "io/fence/trust.h"
 #include "tools/client/exit_status.h"
@@ -186,6 +188,8 @@ static enum fence_outcome task_main(struct qd_config *config, const char *name)
 		outcome = task_run(s, name);
 		if (s->power_answers)
 			fence_power_send(s);
+		if (s->left_off) /* the process that has started this one may be gone */
+			fence_client_left_off(STATUS_SOCKET, task.node_id);
 	}
 	fence_session_free(s);
 	free(description);

@@ -21,14 +21,19 @@ struct waiter {
 	fence_msg_fn on_message;
 	void *arg;
 	enum fence_outcome outcome;
+	bool answered; /* the node is fenced, and the helper only tries to turn it on again */
 };
 
 static void on_log(void *arg, enum fence_msg kind, const char *text)
 {
-	const struct waiter *w = arg;
+	struct waiter *w = arg;
 
-	if (kind != FENCE_MSG_DEVICE)
+	if (kind == FENCE_MSG_OUTCOME) {
+		w->outcome = (enum fence_outcome)strtoul(text, NULL, 10);
+		w->answered = true;
+	} else if (kind != FENCE_MSG_DEVICE) {
 		w->on_message(w->arg, kind, text);
+	}
 }
 
 static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
@@ -37,14 +42,15 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	((struct waiter *)arg)->outcome = outcome;
 }
 
-/* Wait for the helper, unless a signal arrives. Return true if the fencing has become needless. An agent
+/* Wait for the helper's result, unless a signal arrives. Return true if the fencing has become needless. An agent
  * that is running may still reset the node, so the caller must not report a success before it has ended. */
 static bool helper_await(struct fence_helper *helper, struct runner *runner,
 			 fence_needless_fn is_needless, void *arg)
 {
+	const struct waiter *w = helper->arg;
 	bool needless = false;
 
-	while (helper->running && !fence_stop_requested()) {
+	while (helper->running && !w->answered && !fence_stop_requested()) {
 		struct pollfd output = { .fd = runner_fd(runner), .events = POLLIN };
 
 		if (poll(&output, 1, WATCH_PERIOD_MS) == 0 && !needless && is_needless &&

@@ -183,3 +183,17 @@ TEST(pacemakers_devices_are_tested_while_it_is_online_and_the_peer_runs, setup)
 	d.engine.state.up = 0;
 	assert_string_equal(task_for_n2(), "");
 }
+
+static qd_mask left_off_with(qd_mask members, uint64_t incarnation)
+{
+	memset(&d, 0, sizeof(d));
+	d.fence_monitor.left_off = qd_bit(2);
+	d.fence_monitor.left_off_incarnation[1] = 5;
+	d.engine.state.cs.members = members;
+	d.engine.state.peer[1].block.incarnation = incarnation;
+	fence_monitor_tick(&d);
+	return d.fence_monitor.left_off;
+}
+
+CASE(node_is_left_off_until_it_joins_or_writes, NULL, is(left_off_with(1, 5), qd_bit(2)),
+     is(left_off_with(3, 5), 0), is(left_off_with(1, 6), 0))

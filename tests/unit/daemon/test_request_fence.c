@@ -191,3 +191,7 @@ TEST(success_of_an_administrator_clears_the_problem_of_the_own_node, setup)
 
 CASE(devices_are_tested_at_once_after_storage_fencing, setup,
      assert_true(causes_a_test("fence-result n2 5 77 4")))
+
+CASE(node_that_is_left_off_is_recorded, setup, replies("fence-left-off 1", "refused"),
+     is(d.fence_monitor.left_off, 0), replies("fence-left-off 2", "ok"),
+     is(d.fence_monitor.left_off, 2), is(d.fence_monitor.left_off_incarnation[1], 5))

@@ -65,8 +65,9 @@ TEST(snapshot_has_the_rivals_and_the_flags_of_all_blocks, setup)
 	n2->block.ext.flags = QD_EXT_COROSYNC_RESTARTED | QD_EXT_OUTAGE_MODE;
 	state->outage.race.rivals = 6;
 	state->fence_first.unfenceable = 4;
+	d.fence_monitor.left_off = 2;
 	take();
-	is(s->unfenceable, 4);
+	is(s->unfenceable, 4), is(s->left_off, 2);
 	is(s->restarted, 3), is(s->outage.announced, 2), is(s->outage.rivals, 6);
 }
 

@@ -28,14 +28,16 @@ CASE(fencing_fails_if_all_methods_fail, agents_setup,
 CASE(fencing_fails_if_the_helper_is_killed_by_a_signal, agents_setup,
      is(fence_2("do=kill-helper"), QD_FENCE_FAILED), has(notes, "ended without a result"))
 
-#define OFF(device) device " nodename=n2 action=off n2/2\n"
-#define ON(device)  device " nodename=n2 action=on n2/2\n"
+#define OFF(device)	 device " nodename=n2 action=off n2/2\n"
+#define ON(device)	 device " nodename=n2 action=on n2/2\n"
+#define ASKED(device)	 device " nodename=n2 action=status n2/2\n"
+#define ON_ASKED(device) ON(device) ASKED(device)
 
 /* A machine with two power supplies loses power only while both are off at the same time. */
 TEST(all_devices_are_turned_off_before_any_is_turned_on, agents_setup)
 {
 	assert_int_equal(fence_2("psu=1,psu=2\naction=reboot"), QD_FENCE_SUCCESS);
-	assert_string_equal(calls(), OFF("psu=1") OFF("psu=2") ON("psu=1") ON("psu=2"));
+	assert_string_equal(calls(), OFF("psu=1") OFF("psu=2") ON_ASKED("psu=1") ON_ASKED("psu=2"));
 	has(notes, "fence n2 dev 0.1 agent fence_test result: success\n"
 		   "switch on n2 dev 0.0 agent fence_test result: success\n");
 	has(notes, "\nfence n2 success\n");
@@ -44,7 +46,8 @@ TEST(all_devices_are_turned_off_before_any_is_turned_on, agents_setup)
 /* The delay decides a race to fence. It would only keep the node off for longer afterward. */
 CASE(delay_applies_to_off_but_not_to_on, agents_setup,
      is(fence_2("psu=1\ndelay=5,psu=2"), QD_FENCE_SUCCESS),
-     assert_string_equal(calls(), OFF("psu=1 delay=5") OFF("psu=2") ON("psu=1") ON("psu=2")))
+     assert_string_equal(calls(),
+			 OFF("psu=1 delay=5") OFF("psu=2") ON_ASKED("psu=1") ON_ASKED("psu=2")))
 CASE(delay_applies_to_a_reboot, agents_setup, is(fence_2("a=1\ndelay=5"), QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "a=1 delay=5 nodename=n2 n2/2\n"))
 
@@ -56,7 +59,8 @@ TEST(explicit_off_actions_run_before_explicit_on_actions, agents_setup)
 	assert_string_equal(
 		calls(),
 		"psu=1 action=off nodename=n2 n2/2\npsu=2 option=off nodename=n2 action=off n2/2\n"
-		"psu=1 action=on nodename=n2 n2/2\npsu=2 option=on nodename=n2 action=on n2/2\n");
+		"psu=1 action=on nodename=n2 n2/2\n" ASKED(
+			"psu=1") "psu=2 option=on nodename=n2 action=on n2/2\n" ASKED("psu=2"));
 }
 
 /* Return what the agent of a method's only device receives. */
@@ -97,17 +101,7 @@ CASE(option_status_does_not_reboot, agents_setup,
 TEST(two_supplies_are_not_cycled_in_turn_for_another_spelling_of_reboot, agents_setup)
 {
 	assert_string_equal(input_for("psu=1\naction=reset,psu=2\naction=reboot "),
-			    OFF("psu=1") OFF("psu=2") ON("psu=1") ON("psu=2"));
-}
-
-/* The node has lost power, so fencing has succeeded even though one outlet stays off. */
-TEST(device_that_cannot_be_turned_on_again_is_logged, agents_setup)
-{
-	assert_int_equal(fence_2("do=stay,psu=2"), QD_FENCE_SUCCESS);
-	has(calls(), ON("psu=2"));
-	has(notes, "switch on n2 agent fence_test: exit status 1");
-	has(notes,
-	    "n2: device 0.0 could not be switched on again after fencing, so the node may stay off; switch it on manually\n");
+			    OFF("psu=1") OFF("psu=2") ON_ASKED("psu=1") ON_ASKED("psu=2"));
 }
 
 /* A fabric-fenced node may still be running. Turning its ports on would let it write again. */
@@ -162,7 +156,7 @@ CASE(completion_callback_can_restart_the_operation, agents_setup, retries = 2,
 
 CASE(reload_does_not_interrupt_a_method, agents_setup, plan(&config2, 2, "new=1,new=2"),
      fence_2_begin("old=1,old=2"), reload_during_operation(), is(done_result, QD_FENCE_SUCCESS),
-     assert_string_equal(calls(), OFF("old=1") OFF("old=2") ON("old=1") ON("old=2")))
+     assert_string_equal(calls(), OFF("old=1") OFF("old=2") ON_ASKED("old=1") ON_ASKED("old=2")))
 CASE(method_counts_if_reload_removes_its_node_meanwhile, agents_setup, plan(&config2, 3, "new=1"),
      fence_2_begin("old=1"), reload_during_operation(), is(done_result, QD_FENCE_SUCCESS),
      assert_string_equal(calls(), "old=1 nodename=n2 n2/2\n"))

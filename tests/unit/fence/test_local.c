@@ -75,6 +75,25 @@ CASE(only_another_node_with_methods_is_fenced, cluster, is(fenced("a"), FENCE_UN
 CASE(no_node_is_fenced_without_corosync, cluster, corosync_runs = false,
      is(fenced("n2"), FENCE_UNDEFINED), assert_string_equal(notes, "corosync is not running\n"))
 
+/* The marker makes the device report "off" whatever it is told. The helper tries again after 5 s. */
+TEST(success_is_returned_while_the_helper_repeats_on, cluster)
+{
+	const uint64_t end_ms = now_ms() + WAIT_LIMIT_MS;
+
+	cluster_write(NODE("2", "psu='1'/><device name='d' psu='2'"));
+	file("off-psu=1", 0644, "");
+	is(fenced("2"), FENCE_POWERED_OFF);
+	has(notes, "no effect");
+	lacks(notes, "switch it on manually");
+	is(unlink(in_dir("off-psu=1")), 0);
+	is(unlink(in_dir("calls")), 0);
+	while (waitpid(-1, NULL, WNOHANG) >= 0) {
+		assert_true(now_ms() < end_ms);
+		(void)usleep(20000);
+	}
+	has(calls(), "action=on");
+}
+
 /* Kill the caller, as Pacemaker does at its timeout, while the second power supply is being turned off. */
 TEST(agent_ends_with_its_caller_and_the_first_supply_is_turned_on_again, cluster)
 {

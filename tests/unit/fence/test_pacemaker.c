@@ -6,14 +6,16 @@
 #include "fence_fixture.h"
 
 /* The fake stonith_admin. It appends its arguments to the file "calls". If the file "absent" exists, it
- * fails as if Pacemaker were not running. An "on" blocks while the file "slow" exists. */
+ * fails as if Pacemaker were not running. An "on" blocks while the file "slow" exists, and
+ * fails once if the file "busy" does. */
 static const char stonith_script[] =
 	"#!/bin/sh\n"
 	"cd \"${0%/*}\" || exit 9\n"
 	"[ ! -e absent ] || exit 121\n"
 	"echo \"$*\" >>calls\n"
 	"case $* in\n"
-	"*--unfence*) : >turning-on; while [ -e slow ]; do sleep 0.05; done; : >turned-on;;\n"
+	"*--unfence*) ! rm busy 2>/dev/null || exit 1\n"
+	"  : >turning-on; while [ -e slow ]; do sleep 0.05; done; : >turned-on;;\n"
 	"esac\n";
 
 static const char agent_script[] = "#!/bin/sh\n"
@@ -175,6 +177,17 @@ TEST(waiting_vote_gets_its_result_before_the_node_is_turned_on, setup)
 	assert_int_equal(access(in_dir("turned-on"), F_OK), 0);
 }
 
+TEST(refused_on_is_requested_again, setup)
+{
+	file("busy", 0644, "");
+	fence.defaults.base_timeout_ms = 12000;
+	halves_begin(DEVICE("f", "fence_test", ""));
+	ends(QD_FENCE_SUCCESS);
+	idle_await();
+	assert_int_equal(access(in_dir("turned-on"), F_OK), 0);
+	lacks(notes, "switch it on manually");
+}
+
 static void expect_whole_reboot(const char *devices)
 {
 	halves_begin(devices);
@@ -207,3 +220,35 @@ TEST(single_device_of_a_method_is_turned_off_and_on_for_a_waiting_vote, setup)
 	idle_await();
 	assert_non_null(strstr(calls(), "action=off\naction=on\n"));
 }
+
+/* ---- A node that somebody has switched off ---- */
+
+/* Fence with the devices f and g, of which only f reports the node as off. `level` may be NULL. */
+static void keeps_off(const char *level)
+{
+	const struct qd_fence_order order = { .task = QD_TASK_REQUEST,
+					      .answers_early = true,
+					      .keeps_off = true };
+	char text[1024] =
+		"<cib><configuration><nodes><node id='2' uname='n2'/></nodes><resources>" DEVICE(
+			"f", "fence_test", "") DEVICE("g", "fence_test", "") "</resources>";
+
+	if (level)
+		qd_text_add(text, sizeof(text),
+			    "<fencing-topology><fencing-level id='l' index='1' target='n2' "
+			    "devices='%s'/></fencing-topology>",
+			    level);
+	qd_text_add(text, sizeof(text), "</configuration></cib>");
+	file("cib.xml", 0644, text);
+	file("qdisk-fencer-client", 0755, "#!/bin/sh\n[ \"$2\" != f ] || exit 3\n");
+	fence_start(&fence, 2, "n2", order, /* leave_off */ false);
+	ends(QD_FENCE_SUCCESS);
+	idle_await();
+}
+
+CASE(request_for_a_node_that_is_found_off_is_only_off, setup, keeps_off(NULL),
+     assert_string_equal(calls(), "--fence n2 --timeout 60\n"))
+CASE(level_may_find_the_node_off, setup, keeps_off("f"), has(calls(), "--fence n2"))
+CASE(all_devices_of_a_level_must_find_the_node_off, setup, keeps_off("f,g"),
+     has(calls(), "--reboot n2"))
+CASE(device_outside_the_levels_is_not_asked, setup, keeps_off("g"), has(calls(), "--reboot n2"))
