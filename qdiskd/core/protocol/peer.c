@@ -11,11 +11,16 @@
 #define SILENT_MISSES 2u
 #define SILENT_MS     1000u
 
+uint64_t peer_writes_until_ms(const struct qd_peer *m)
+{
+	return m->last_heartbeat_ms + SILENT_MS;
+}
+
 bool peer_still_writes(const struct qd_state *s, const struct qd_peer *m)
 {
 	if (!m->heartbeat_seen)
 		return false;
-	return m->missed < SILENT_MISSES || s->cycle.start_ms < m->last_heartbeat_ms + SILENT_MS;
+	return m->missed < SILENT_MISSES || s->cycle.start_ms < peer_writes_until_ms(m);
 }
 
 bool peer_is_live_master(const struct qd_peer *m)
