@@ -119,16 +119,22 @@ static bool query_stands(const struct qd_state *s, uint32_t id)
 	       m->readable && p->sign_ms == last_sign_ms(m);
 }
 
+/* Return when a peer that misses its heartbeats has also had the time to answer the call. */
+static uint64_t silence_due_ms(const struct qd_state *s, const struct qd_peer *m)
+{
+	const uint64_t missed_ms = last_sign_ms(m) + 2 * (uint64_t)s->longest_interval_ms;
+
+	return max_u64(s->proofs.calling_ms, missed_ms) + ROUND_TRIP_MS;
+}
+
 static bool is_silent(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 {
 	const struct qd_peer *m = peer_of(s, id);
-	const uint64_t calling_ms = s->proofs.calling_ms;
 
 	if (!m->readable || !heartbeats_expected(m) || m->missed < 2 ||
 	    !qd_ring_id_equal(m->block.ext.ring, s->cs.ring))
 		return false;
-	return calling_ms && now_ms >= calling_ms + ROUND_TRIP_MS &&
-	       now_ms >= last_sign_ms(m) + 2 * (uint64_t)s->longest_interval_ms + ROUND_TRIP_MS;
+	return s->proofs.calling_ms && now_ms >= silence_due_ms(s, m);
 }
 
 /* While the peer seems to write, its loss would make the vote wait for the fencing. */
@@ -362,6 +368,20 @@ static void members_judge(struct qd_state *s, const struct qd_input *in, struct 
 		wait_end(s, &all, in, out);
 }
 
+/* Neither the query nor the read that completes its proof waits for a tick. */
+static void silence_watch(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+{
+	const struct qd_peer *m = peer_of(s, id);
+	const uint64_t read_ms = peer_writes_until_ms(m);
+
+	if (m->missed < 2)
+		return;
+	(void)check_deadline(s, silence_due_ms(s, m), now_ms);
+	if (s->proofs.peer[id - 1].says_off && query_stands(s, id) &&
+	    check_deadline(s, read_ms, now_ms) && s->cycle.start_ms < read_ms)
+		out->want_immediate_cycle = true;
+}
+
 void proof_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	struct qd_proofs *p = &s->proofs;
@@ -373,8 +393,8 @@ void proof_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 		p->calling_ms = 0;
 	else if (!p->calling_ms)
 		p->calling_ms = in->now_ms;
-	if (p->calling_ms)
-		(void)check_deadline(s, p->calling_ms + ROUND_TRIP_MS, in->now_ms);
+	for_each_node (id, p->calling_ms ? peers(s) & s->cs.members : 0)
+		silence_watch(s, id, in->now_ms, out);
 	if (in->event == QD_INPUT_CYCLE)
 		peers_follow(s, out);
 	members_judge(s, in, out);

@@ -99,6 +99,33 @@ TEST(peer_that_has_lost_only_the_disk_is_not_asked_about, as_master)
 	is(m.power_queries, 0);
 }
 
+TEST(query_does_not_wait_for_a_tick_after_a_late_sign_of_life, as_master)
+{
+	m.in.cs.round_trip_sent_ms = m.tick_ms + 30;
+	stop_heartbeats(3, 2);
+	alarm_at(100);
+	is(m.power_queries, 0);
+	is(m.s.wake_ms, m.tick_ms + 130);
+	alarm_at(130);
+	is(m.power_queries, 1);
+}
+
+TEST(early_answer_is_used_as_soon_as_the_heartbeats_have_ended, as_master)
+{
+	peer(3)->ext.heartbeat_seq++;
+	immediate_cycle(30);
+	stop_heartbeats(3, 4);
+	devices_report(3, QD_POWER_OFF, /* by_test */ false);
+	cycle();
+	is(m.wait_ends, 0);
+	is(m.s.wake_ms, m.tick_ms + 30);
+	reset_record();
+	alarm_at(30);
+	assert_true(m.immediate_requested);
+	immediate_cycle(30);
+	is(m.wait_ends, 1);
+}
+
 TEST(unanswered_logins_are_limited_sooner, as_master)
 {
 	for (unsigned i = 0; i < 5; i++) {
