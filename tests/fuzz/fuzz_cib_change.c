@@ -24,7 +24,8 @@ static jmp_buf rejected;
 static char lists[][24] = { "delays-to-remove",	  "delays-to-restore", "unrestored-delays",
 			    "protected-delays",	  "protected-devices", "saved-durations",
 			    "replaceable-policy", "undelayed-devices", "qdisk-devices",
-			    "saved-settings",	  "node-devices",      "cycling-devices" };
+			    "saved-settings",	  "node-devices",      "cycling-devices",
+			    "retrying-devices",	  "saved-retries" };
 
 static void delays_check(const char *text)
 {

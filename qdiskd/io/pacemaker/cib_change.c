@@ -129,6 +129,43 @@ const char *cib_replaceable_policy(const struct cib *cib)
 	return qd_text_is_one_of(policy, strlen(policy), "default stop ignore") ? policy : NULL;
 }
 
+/* ---- The repetition of a status query ---- */
+
+#define RETRIES "pcmk_status_retries"
+
+/* Otherwise Pacemaker may ask for the status to choose a device, and that should be repeated. */
+static bool has_static_targets(const struct cib_primitive *p)
+{
+	const char *check = parameter(p, "pcmk_host_check");
+
+	return (!check[0] || strcmp(check, "static-list") == 0) &&
+	       (parameter(p, "pcmk_host_list")[0] || parameter(p, "pcmk_host_map")[0]);
+}
+
+static bool retries_are_saved(const struct cib_primitive *p)
+{
+	return value_in(p->own, "meta_attributes", CIB_SAVED RETRIES)[0] != '\0';
+}
+
+void cib_retrying_devices_visit(const struct cib *cib, void (*visit)(const char *id))
+{
+	for_each_primitive (p, cib) {
+		if (is_device(p->own) && p->device &&
+		    agent_has_trait(p->device->agent, AGENT_KNOWS_POWER) && is_editable(p) &&
+		    has_static_targets(p) && !parameter(p, RETRIES)[0] && !retries_are_saved(p))
+			visit(xml_text(p->own, "id"));
+	}
+}
+
+void cib_saved_retries_visit(const struct cib *cib, void (*visit)(const char *id, bool restores))
+{
+	for_each_primitive (p, cib) {
+		if (is_device(p->own) && retries_are_saved(p))
+			visit(xml_text(p->own, "id"),
+			      is_editable(p) && strcmp(parameter(p, RETRIES), "1") == 0);
+	}
+}
+
 /* ---- The fence race of a pair with two_node ---- */
 
 /* `device` is NULL if it is disabled or does not exist. */
@@ -291,7 +328,8 @@ void cib_qdisk_devices_visit(const struct cib *cib, void (*visit)(const char *id
 void cib_saved_settings_visit(const struct cib *cib, void (*visit)(const char *name))
 {
 	for_each_below (pair, cib->tree->configuration, "nvpair") {
-		if (strncmp(xml_text(pair, "name"), CIB_SAVED, strlen(CIB_SAVED)) == 0)
+		if (strncmp(xml_text(pair, "name"), CIB_SAVED, strlen(CIB_SAVED)) == 0 &&
+		    !xml_is(pair, "name", CIB_SAVED RETRIES))
 			visit(xml_text(pair, "name"));
 	}
 }

@@ -36,6 +36,15 @@ bool cib_delay_next(const char **delay, char ret_duration[CIB_DURATION_LEN]);
  */
 const char *cib_replaceable_policy(const struct cib *cib);
 
+/**
+ * Visit each device for which add-disk sets pcmk_status_retries=1: it can prove that a machine is off,
+ * is editable, lists its nodes, and has neither that parameter nor a record that add-disk has set it.
+ */
+void cib_retrying_devices_visit(const struct cib *cib, void (*visit)(const char *id));
+
+/** Visit each device for which add-disk has set it. `restores` is false if the value must stay. */
+void cib_saved_retries_visit(const struct cib *cib, void (*visit)(const char *id, bool restores));
+
 /** Return true if an enabled device can fence a node that has quorum, without qdiskd. */
 bool cib_can_race(const struct cib *cib);
 
@@ -51,7 +60,7 @@ void cib_protected_devices_visit(const struct cib *cib, void (*visit)(const char
 /** Visit each fence device and each template that needs qdiskd, even if it is disabled. */
 void cib_qdisk_devices_visit(const struct cib *cib, void (*visit)(const char *id));
 
-/** Visit each setting that add-disk has saved. */
+/** Visit each setting that add-disk has saved, except pcmk_status_retries, which may stay. */
 void cib_saved_settings_visit(const struct cib *cib, void (*visit)(const char *name));
 
 /** Visit each fence device that certainly serves only this node, and is in no group or clone. */

@@ -177,6 +177,11 @@ static void saved_durations_print(const struct cib_delay *d)
 		puts(duration);
 }
 
+static void saved_retries_print(const char *id, bool restores)
+{
+	printf("%s|%s\n", id, restores ? "remove" : "keep");
+}
+
 int helper_cib_list(char **args)
 {
 	const struct cib *cib = cib_load(args[0]);
@@ -198,6 +203,10 @@ int helper_cib_list(char **args)
 		cycling_devices_print(cib);
 	else if (strcmp(list, "saved-durations") == 0)
 		cib_delays_visit(cib, saved_durations_print);
+	else if (strcmp(list, "retrying-devices") == 0)
+		cib_retrying_devices_visit(cib, line_print);
+	else if (strcmp(list, "saved-retries") == 0)
+		cib_saved_retries_visit(cib, saved_retries_print);
 	else if (strcmp(list, "replaceable-policy") == 0)
 		line_print(cib_replaceable_policy(cib));
 	else if (strcmp(list, "qdisk-devices") == 0)

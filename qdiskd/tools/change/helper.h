@@ -112,10 +112,12 @@ int helper_cib_has(char **args);
  *   protected-devices   the devices that can race, and get no delay for the same reason
  *   cycling-devices     the devices that reboot with method=cycle
  *   saved-durations     each duration in the delays that add-disk has saved
+ *   retrying-devices    the devices that get pcmk_status_retries=1
+ *   saved-retries       "DEVICE|remove" or "DEVICE|keep", for those that have got it
  *   replaceable-policy  the no-quorum-policy, if add-disk may replace it
  *   undelayed-devices   the devices that need a delay for two_node; fails if none is editable
  *   qdisk-devices       the devices that need qdiskd
- *   saved-settings      the names of the settings that add-disk has saved
+ *   saved-settings      the names of the saved settings that remove-disk must restore
  *   node-devices        the devices that serve only NODE
  */
 int helper_cib_list(char **args);

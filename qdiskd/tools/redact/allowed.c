@@ -45,7 +45,7 @@ static const char options[] =
 	"globally-unique remote-(node|addr|port) timeout on-fail record-pending "
 	"container-attribute-target "
 	"qdisk-saved-(pcmk_delay_(base|max)|delay|priority-fencing-delay|two-node) "
-	"qdisk-saved-no-quorum-policy";
+	"qdisk-saved-(no-quorum-policy|pcmk_status_retries)";
 
 static const char keys[] =
 	"totem[.](version|config_version|cluster_name|transport|ip_version|secauth) "

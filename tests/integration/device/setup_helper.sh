@@ -5,7 +5,7 @@
 # shellcheck source=tests/integration/device/common.inc
 . "$(dirname "$0")/common.inc"
 start
-plan 7
+plan 9
 
 # helper STATUS ARG...: run the helper, and check its exit status.
 helper() { run "$BUILD/qdisk-setup-helper" "${@:2}" && want_rc "$1"; }
@@ -50,6 +50,41 @@ forged_entries() {
 		delays_listed 1 'a|b' 5 && delays_listed 1 "a'b" 5
 }
 check value_in_the_cib_cannot_forge_an_entry_of_a_list forged_entries
+
+# retries_listed LIST OUTPUT AGENT NAME=VALUE...: check this list for a CIB that has one fence device.
+retries_listed() {
+	local pair kind
+	{
+		echo "<cib><configuration><resources><primitive id='a' class='stonith' type='$3'>"
+		for kind in instance meta; do
+			echo "<${kind}_attributes>"
+			for pair in "${@:4}"; do
+				[[ $kind.$pair != @(meta.qdisk-*|instance.pcmk_*) ]] || echo "<nvpair name='${pair%=*}' value='${pair#*=}'/>"
+			done
+			echo "</${kind}_attributes>"
+		done
+		echo "</primitive></resources></configuration></cib>"
+	} > "$tmp/cib"
+	helper 0 cib-list "$tmp/cib" "$1" && want_stdout "${2:+$2$'\n'}"
+}
+saved=qdisk-saved-pcmk_status_retries=default
+retrying_devices() {
+	retries_listed retrying-devices a fence_ipmilan pcmk_host_list=n1 &&
+		retries_listed retrying-devices a fence_apc pcmk_host_map=n1:1 pcmk_host_check=static-list &&
+		retries_listed retrying-devices '' fence_vmware_rest pcmk_host_list=n1 &&
+		retries_listed retrying-devices '' fence_ipmilan &&
+		retries_listed retrying-devices '' fence_ipmilan pcmk_host_list=n1 pcmk_host_check=status &&
+		retries_listed retrying-devices '' fence_ipmilan pcmk_host_list=n1 pcmk_status_retries=3 &&
+		retries_listed retrying-devices '' fence_ipmilan pcmk_host_list=n1 $saved
+}
+saved_retries() {
+	retries_listed saved-retries 'a|remove' fence_ipmilan pcmk_status_retries=1 $saved &&
+		retries_listed saved-retries 'a|keep' fence_ipmilan pcmk_status_retries=3 $saved &&
+		retries_listed saved-retries '' fence_ipmilan pcmk_status_retries=1 &&
+		retries_listed saved-settings '' fence_ipmilan pcmk_status_retries=1 $saved
+}
+check status_retries_are_removed_only_where_they_just_delay_a_proof retrying_devices
+check status_retries_of_the_administrator_are_kept saved_retries
 
 # ---- The wait before a start of corosync ----
 
