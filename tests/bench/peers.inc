@@ -36,17 +36,30 @@ power_devices() {
 	done
 }
 
-# service_configure PROPERTY... < FENCE DEVICES: the service stays where it is, and never runs on n3.
+# Print a clone with notify=true, and teach its agent to accept notifications.
+notified_clone() {
+	local n
+	for n in $(all_nodes); do node_exec "$n" sed -i 's/^start) /notify) ;;\n&/' /usr/lib/ocf/resource.d/pacemaker/Dummy; done
+	primitive listener ocf:pacemaker:Dummy | clone listeners notify=true
+}
+
+# service_configure PROPERTY... < FENCE DEVICES: the service stays where it is, and never runs on n3. With
+# $NOTIFIED, each node also runs that clone, which the service does not need.
+#
+# All nodes see the load average of one machine, so Pacemaker must not throttle its actions by that.
 service_configure() {
 	{
 		cat
 		primitive service ocf:heartbeat:Dummy state=/run/service.state monitor=2 \
 			meta_resource-stickiness=1000 meta_priority=10
 		prefers service 1
+		[ -z "${NOTIFIED:-}" ] || notified_clone
 		[ "$RIG_N" = 2 ] || prefers service 3 -INFINITY
-	} | pacemaker_configure stonith-timeout=60s "$@"
+	} | pacemaker_configure stonith-timeout=60s load-threshold=10000% "$@"
 }
 
+# shellcheck disable=SC2046	# a list of nodes
+all_online() { pacemaker_online $(all_nodes); }
 is_dc() { crm_mon_of "$1" | grep -q "Current DC: n$1 "; }
 
 # arbiter_start PEER NODE: start the daemon that PEER adds to a node.
@@ -73,7 +86,7 @@ daemons_start() {
 	local n
 	for n in $(all_nodes); do corosync_start "$n" && arbiter_start "$1" "$n"; done
 	pacemaker_start 1
-	await 90 is_dc 1
+	await 90 slowly is_dc 1
 	for n in $(others 1); do pacemaker_start "$n"; done
 }
 
@@ -91,8 +104,9 @@ peer_qdisk() {
 	for n in $(all_nodes); do programs_install "$n"; done
 	power_devices | service_configure
 	daemons_start two_node
+	await 180 slowly all_online
 	disk_add
-	for n in $(all_nodes); do await 180 status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
+	for n in $(all_nodes); do await 180 slowly status_is "$n" '"\(.master) \(.safe)"' "1 true"; done
 }
 
 # corosync-qdevice, with the arbiter outside the nodes but on the same switch. Like pcs, this chooses
@@ -108,7 +122,7 @@ peer_qnetd() {
 		sed -i "s/^quorum {/&\ndevice {\n$device\ntls: off\nhost: $ARBITER\n}\n}/; /expected_votes/d" "$RIG_ST/n$n/corosync.conf"
 	done
 	daemons_start qnetd
-	await 360 total_votes_are 1 $((2 * RIG_N - 1))
+	await 360 slowly total_votes_are 1 $((2 * RIG_N - 1))
 }
 
 # sbd with poison-pill fencing instead of the BMCs. The rig has no watchdog for it to pet.

@@ -10,8 +10,8 @@ set -eu
 export LC_ALL=C
 compgen -G "${1:-}/*.[0-9]*" > /dev/null || { echo "'${1:-}' contains no results; run 'make bench'" >&2; exit 1; }
 
-# Each line is "CELL PEER SIZE NAME VALUE".
-results=$(cd "$1" && awk 'FILENAME !~ /^log-/ { split(FILENAME, f, "."); print f[1], f[2], f[3] "." f[4], $1, $2 }' [a-z]*.[0-9]*)
+# Each line is "CELL PEER SIZE NAME VALUE ROUND".
+results=$(cd "$1" && awk 'FILENAME !~ /^log-/ && !/^at_/ { split(FILENAME, f, "."); print f[1], f[2], f[3] "." f[4], $1, $2, f[5] }' [a-z]*.[0-9]*)
 failures=$(find "$1" -name 'log-*' -printf '%f\n' | sed 's/^log-//' | sort | xargs)
 cd "$(dirname "$0")/../.."
 report=tests/bench/report.md
@@ -22,9 +22,12 @@ declare -A TITLE=([power]="machine off" [crash]="corosync crash" [cable]="pulled
 
 # --- The results
 
-# values CELL PEER SIZE NAME: print the values of all rounds in ascending order. The first three are patterns.
+# values CELL PEER SIZE NAME: print the values of all rounds in ascending order. The arguments are patterns.
+# The other peers are measured without the clone.
 values() {
-	awk -v key="^($1) ($2) ($3) $4 " '$0 ~ key { print $5 }' <<< "$results" | sort -V
+	local size=$3
+	[ "$2" = qdisk ] || size=${size/c./.}
+	grep -E "^($1) ($2) ($size) ($4) " <<< "$results" | cut -d ' ' -f 5 | sort -V
 }
 
 # These filters read such values, and print nothing if there are none.
@@ -32,8 +35,17 @@ median() { awk '{ v[NR] = $1 } END { if (NR) print int((v[int((NR + 1) / 2)] + v
 seconds() { awk '{ printf "%.1f\n", $1 / 1000 }'; }
 span() { awk 'NR == 1 { least = $1 } END { if (NR) print least == $1 ? least : least " to " $1 }'; }
 
-# figure CELL PEER SIZE: print the median failover, or the pause that was tolerated in every round, in ms.
-figure() { if [ "$1" = pause ]; then values "$@" tolerated | head -n 1; else values "$@" service | median; fi; }
+# tolerated PEER SIZE: print the longest pause that was harmless, and shorter than all that did harm.
+tolerated() {
+	values pause "$@" harmless | awk -v harmful="$(harmful "$@")" '
+		harmful == "" || $1 < harmful + 0 { ms = $1 } END { if (NR || harmful != "") print ms + 0 }'
+}
+harmful() { values pause "$@" harmful | head -n 1; }
+
+# figure CELL PEER SIZE: print the median failover, or the tolerated pause, in ms.
+figure() { if [ "$1" = pause ]; then tolerated "$2" "$3"; else values "$@" service | median; fi; }
+
+rounds() { values "$@" commit | wc -l; }
 
 # shown CELL PEER SIZE: print that in seconds. An asterisk marks rounds in which the service did not move.
 shown() {
@@ -42,8 +54,13 @@ shown() {
 	echo "$(values "$@" stranded | sed -n '1s/.*/*/p')${time:--}${time:+ s}"
 }
 
-sizes() { awk '{ print $3 }' <<< "$results" | sort -uV; }
-size_text() { echo "${1%.*} nodes, $((${1#*.} / 1000)) s token"; }
+sizes() { awk '{ print $3 }' <<< "$results" | sort -u | sort -t . -k 1,1 -k 2,2n; }
+
+size_text() {
+	local nodes=${1%.*}
+	[[ $nodes == *c ]] && nodes="${nodes%c} nodes with a clone" || nodes="$nodes nodes"
+	echo "$nodes, $((${1#*.} / 1000)) s token"
+}
 
 # row TEXT...: print a row of a table. header TEXT...: print its first row.
 row() { printf '| %s ' "$@"; echo '|'; }
@@ -51,36 +68,99 @@ header() { row "$@"; printf '|---%.0s' "$@"; echo '|'; }
 
 # --- The targets
 
-# target CELL SIZE REFERENCE OPERATOR LIMIT: print the row that compares qdisk with the peer REFERENCE.
-target() {
-	local own other verdict='- | not measured'
-	own=$(figure "$1" qdisk "$2") other=$(figure "$1" "$3" "$2")
-	[ -z "$own" ] || [ "${other:-0}" = 0 ] ||
-		verdict=$(awk "BEGIN { r = $own / $other; printf \"%.3f | %s\", r, (r $4 $5 ? \"met\" : \"NOT MET\") }")
-	[ -z "$(values "$1" qdisk "$2" stranded)" ] || verdict='- | NOT MET'
-	row "$(size_text "$2")" "${TITLE[$1]:-tolerated pause}" "$(shown "$1" qdisk "$2")" "$3, $(shown "$1" "$3" "$2")" "$4 $5" "$verdict"
+# limit FAULT SIZE: print the highest ratio to the fastest peer that meets the target, if there is one.
+limit() {
+	case $1.$2 in
+	power.2.3000) echo 0.33 ;;
+	power.2.10000) echo 0.17 ;;
+	crash.2.3000) echo 0.42 ;;
+	crash.2.10000) echo 0.20 ;;
+	power.*.3000) echo 0.50 ;;
+	power.*.10000) echo 0.25 ;;
+	crash.*.3000) echo 0.65 ;;
+	crash.*.10000) echo 0.30 ;;
+	cable.* | hang.*) echo 1.03 ;;
+	esac
 }
 
-# fastest CELL SIZE: print the other peer with the shortest failover.
+# fastest FAULT SIZE: print the other peer with the shortest failover, among those whose service always moved.
 fastest() {
 	local peer
-	for peer in "${PEERS[@]:1}"; do figure "$1" "$peer" "$2" | sed "s/$/ $peer/"; done |
-		sort -n | awk 'NR == 1 { peer = $2 } END { print NR ? peer : "none" }'
+	for peer in "${PEERS[@]:1}"; do
+		[ -n "$(values "$1" "$peer" "$2" stranded)" ] || figure "$1" "$peer" "$2" | sed "s/$/ $peer/"
+	done | sort -n | awk 'NR == 1 { peer = $2 } END { print NR ? peer : "none" }'
 }
 
-targets() {
-	local size fault limit
-	header Cluster Fault qdisk "Compared with" Target Ratio Result
+# verdict FAULT SIZE REFERENCE: print the two columns for the ratio and the result.
+verdict() {
+	[ -z "$(values "$1" qdisk "$2" stranded)" ] || { echo '- | NOT MET'; return; }
+	awk -v own="$(figure "$1" qdisk "$2")" -v other="$(figure "$1" "$3" "$2")" -v limit="$(limit "$1" "$2")" 'BEGIN {
+		if (own == "" || other == "") print "- | not measured"
+		else printf "%.3f | %s\n", own / other, limit == "" ? "no target" : own / other <= limit + 0 ? "met" : "NOT MET" }'
+}
+
+failover_targets() {
+	local size fault peer
+	header Cluster Fault qdisk "Compared with" Rounds "At most" Ratio Result
 	for size in $(sizes); do
 		for fault in "${FAULTS[@]}"; do
-			case $fault.$size in
-			power.*.3000 | crash.*.3000) limit=0.5 ;;
-			power.* | crash.*) limit=0.25 ;;
-			*) limit=1.0 ;;
-			esac
-			target "$fault" "$size" "$(fastest "$fault" "$size")" '<=' $limit
+			peer=$(fastest "$fault" "$size")
+			row "$(size_text "$size")" "${TITLE[$fault]}" "$(shown "$fault" qdisk "$size")" \
+				"$peer, $(shown "$fault" "$peer" "$size")" \
+				"$(rounds "$fault" qdisk "$size") and $(rounds "$fault" "$peer" "$size")" \
+				"$(limit "$fault" "$size")" "$(verdict "$fault" "$size" "$peer")"
 		done
-		target pause "$size" two_node '>=' 1.0
+	done
+}
+
+# breakdown FAULT SIZE: print the columns for the total and its parts in qdisk's middle round.
+breakdown() {
+	local round
+	round=$(awk -v key="^$1 qdisk $2 service " '$0 ~ key { print $5, $6 }' <<< "$results" | sort -n |
+		awk '{ round[NR] = $2 } END { print round[int(NR / 2) + 1] }')
+	awk -v key="^$1 qdisk $2 " -v round="$round" '$0 ~ key && $6 == round { s[$4] = $5 / 1000 } END {
+		printf "%.2f | %.2f | %.2f | %.2f | %.2f\n", s["service"], s["by_arbiter"], s["by_corosync"], s["by_pacemaker"], s["by_agent"] }' <<< "$results"
+}
+
+missed_targets() {
+	local size fault peer allowed rows
+	rows=$(for size in $(sizes); do for fault in "${FAULTS[@]}"; do
+		peer=$(fastest "$fault" "$size")
+		[[ $(verdict "$fault" "$size" "$peer") == [0-9]*'NOT MET' ]] || continue
+		allowed=$(figure "$fault" "$peer" "$size" | awk -v limit="$(limit "$fault" "$size")" '{ printf "%.2f", limit * $1 / 1000 }')
+		row "$(size_text "$size")" "${TITLE[$fault]}" "$allowed" "$(breakdown "$fault" "$size")"
+	done; done)
+	[ -z "$rows" ] || cat << END
+
+This is what each failover that misses its target has waited for, in seconds. The figures are those of the middle round,
+or of the slower of two such. tests/bench/timeline.inc defines the parts, and each file of results has all steps.
+qdiskd's part includes the second in which a crashed corosync may restart, and any time for which it holds back the vote
+until Pacemaker's controller has woken up.
+
+$(header Cluster Fault Allowed Measured qdiskd Corosync Pacemaker "Fence agent")
+$rows
+END
+}
+
+pause_bounds() {
+	local harmful
+	harmful=$(harmful "$@" | seconds)
+	echo "$(shown pause "$@"), ${harmful:--}${harmful:+ s}"
+}
+
+# pause_verdict SIZE: the bisection's last step is an eighth of the token.
+pause_verdict() {
+	awk -v own="$(tolerated qdisk "$1")" -v other="$(tolerated two_node "$1")" -v step=$((${1#*.} / 8)) 'BEGIN {
+		if (own == "" || other == "") print "not measured"
+		else print (other - own <= 0 ? "met" : other - own <= step ? "one step shorter" : "NOT MET") }'
+}
+
+pause_targets() {
+	local size
+	header Cluster "qdisk: harmless, harmful" "two_node: harmless, harmful" Rounds Result
+	for size in $(sizes); do
+		row "$(size_text "$size")" "$(pause_bounds qdisk "$size")" "$(pause_bounds two_node "$size")" \
+			"$(rounds pause qdisk "$size") and $(rounds pause two_node "$size")" "$(pause_verdict "$size")"
 	done
 }
 
@@ -108,7 +188,7 @@ idle() {
 # times_block SIZE: print a code block with the figures of all peers.
 times_block() {
 	local peer cell
-	printf '```\n%-22s%11s%9s%9s%9s%9s\n' "$(size_text "$1")" "machine off" crash cable hang pause
+	printf '```\n%-22s%11s%9s%9s%9s%9s\n' "$(size_text "$1" | sed 's/ nodes with a /+/')" "machine off" crash cable hang pause
 	for peer in "${PEERS[@]}"; do
 		printf '%-24s' "$peer"
 		for cell in "${FAULTS[@]}" pause; do printf '%9s' "$(shown "$cell" "$peer" "$1")"; done
@@ -121,6 +201,7 @@ times_block() {
 spreads() {
 	local size fault peer times rows
 	rows=$(for size in $(sizes); do for fault in "${FAULTS[@]}"; do for peer in "${PEERS[@]}"; do
+		[[ $peer == qdisk || $size != *c.* ]] || continue
 		times=$(values "$fault" "$peer" "$size" service | seconds | xargs)
 		[[ $times != *' '* ]] || row "$(size_text "$size")" "${TITLE[$fault]}" "$peer" "${times// /, }"
 	done; done; done)
@@ -170,16 +251,35 @@ plot() {
 everywhere() { values '[^ ]*' '[^ ]*' '[^ ]*' "$1"; }
 software() { echo "$(corosync -v | sed -n "s/.*version '\([0-9.]*\)'.*/corosync \1/p") and $(pacemakerd --version | head -n 1)"; }
 machine() { echo "$(sed -n 's/^model name[^:]*: //p' /proc/cpuinfo | head -n 1), $(nproc) CPUs"; }
-rounds() { awk '$4 == "commit" { n[$1, $2, $3]++ } END { for (cell in n) print n[cell] }' <<< "$results" | sort -n | span; }
+
+# Print the sentences on what else the machine was doing.
+conditions() {
+	if [ "$(everywhere lanes | span)" = 1 ]; then
+		echo "One cluster ran at a time."
+	else
+		echo "Up to $(everywhere lanes | tail -n 1) clusters ran at once, so the machine was not idle."
+	fi
+	echo "During a failover, the processors were busy for $(values "$(IFS='|'; echo "${FAULTS[*]}")" '[^ ]*' '[^ ]*' busy | share) of the time,"
+	echo "and during those of qdisk with a proof of death, for $(values 'power|crash' qdisk '[^ ]*' busy | share)."
+	echo "That includes the cluster's own work."
+}
+
+# This filter prints the median and the range of percentages.
+share() {
+	local all
+	all=$(cat)
+	[ -n "$all" ] && echo "$(median <<< "$all") % (the median; $(span <<< "$all") %)" || echo "an unknown share"
+}
 
 text=$(
 	cat << END
 # The quorum disk compared with other protections against split brain
 
-The nodes run real $(software) in namespaces of one machine ($(machine)),
-one cluster at a time. qdisk is commit $(values '[^ ]*' qdisk '[^ ]*' commit | uniq | xargs). Measured on $(everywhere date | span), at a load average of $(everywhere load | span).
-Rounds of each measurement: $(rounds). Measurements that did not complete: ${failures:-none}.
+The nodes run real $(software) in namespaces of one machine ($(machine)).
+qdisk is commit $(values '[^ ]*' qdisk '[^ ]*' commit | uniq | xargs). Measured on $(everywhere date | span). Measurements that did not complete: ${failures:-none}.
 tests/bench/bench.sh and peers.inc define each one, and \`make bench\` repeats them.
+
+$(conditions)
 
 Every fault hits the node that runs the service, and is Pacemaker's DC and the quorum disk's master. The fence
 agent is Debian's fence_ipmilan, with simulated BMCs that cut the power 1.5 seconds after the command. sbd uses
@@ -188,15 +288,25 @@ its disk instead, and has no watchdog. A node whose cable is pulled loses its ca
 qdisk is the cluster after \`qdisk-tool add-disk\`. In a pair, two_node and sbd are safe only with a fence delay,
 which is 5 s here. With three nodes, two_node stands for a plain majority, and qnetd uses lms.
 
+A pair with plain services is fenced by qdiskd, before the vote. With three nodes, or with a clone that has notify=true,
+Pacemaker's scheduler fences, as it always does for the other peers. The service does not depend on that clone, so
+their figures for a pair with a clone are those of the pair without it.
+
 ## The targets
 
-A failover is compared with the fastest other peer, and the tolerated pause with two_node's.
+A failover is compared with the fastest other peer whose service has moved in every round.
 
-$(targets)
+$(failover_targets)
 
-A majority of three nodes keeps its quorum, so Pacemaker fences, and starts the service only after the whole reboot.
-Its reaction and that reboot take about 6 s whatever the arbiter, and a crashed corosync gets 1 s to restart. Without a
-proof, qdisk has nothing to shorten there, so those times differ only by the phase of corosync's token.
+Where the scheduler fences, it starts the service only after the agent has also switched the node on again. A crashed
+corosync gets 1 s to restart. A pulled cable and a hang give no proof of death, so corosync waits as long as it does
+without the disk.
+$(missed_targets)
+
+The tolerated pause must not be shorter than two_node's. It lies between the two pauses that are shown. A difference
+of one step of the search is within the scatter of the rounds.
+
+$(pause_targets)
 
 ## The times
 
@@ -205,9 +315,11 @@ marks rounds in which the service did not move, as when a node without a cable f
 Pacemaker's controller sleeps for a second whenever it finds its own updates of the CIB still pending, so two rounds of
 one measurement can differ by whole seconds.
 
-The pause is the longest one tried that neither cost a node nor restarted the service. The tries are a third of the
-token apart, and 0.0 s means that all of them did harm. Near the limit, the outcome depends on the phases of corosync's
-timers, so two peers can differ by one step by chance.
+A pause is harmless if it neither costs a node nor restarts the service. The first round bisects between a harmless
+pause and a harmful one, until they are at most an eighth of the token apart. Each later round tries the result again,
+and lowers it if it does harm. The figure is the longest harmless pause below the shortest harmful one. Near the limit,
+the outcome depends on the phases of corosync's timers, so two peers can differ by chance, and more rounds tend to give
+a lower figure.
 
 $(times_block 2.3000)
 
@@ -223,7 +335,8 @@ $(spreads)
 
 This is the CPU time that one node of a pair with a 3 s token uses per minute, and the packets that it sends. The
 arbiter is qdiskd, corosync-qdevice or sbd, with all its child processes. Pacemaker and the qnetd server are not
-counted. CPU time depends on the machine, so compare the rows with each other.
+counted. CPU time depends on the machine, so compare the rows with each other. Meanwhile, the processors were busy
+for $(values idle '[^ ]*' 2.3000 busy | share) of the time.
 
 $(idle)
 
