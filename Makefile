@@ -279,7 +279,8 @@ bench:
 	$(Q)$(build) all $(rig_programs:%=$T/rig/%)
 	$(call parts,bench,$(BENCH))
 define bench_main
-	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_ROUNDS=$(BENCH_ROUNDS) tests/bench/bench.sh
+	$(Q)$(as_root) RIG_BUILD=$(CURDIR)/$B BENCH_ROUNDS=$(BENCH_ROUNDS) BENCH_LANES=$(BENCH_LANES) \
+		tests/bench/bench.sh
 	$(Q)tests/bench/report.sh $B/bench
 endef
 define bench_commands
@@ -505,8 +506,9 @@ help:
 	@echo '                  DEMO=failover shows a web server under Pacemaker instead'
 	@echo '                  DEMO=wrong-plug shows a pair that survives a wrong BMC address'
 	@echo '  playground      open a shell with a live pair that you can break'
-	@echo '  bench           compare with qnetd, two_node and sbd; about an hour'
-	@echo '                  BENCH_ROUNDS=NUMBER repeats each measurement'
+	@echo '  bench           compare with qnetd, two_node and sbd; several hours'
+	@echo '                  BENCH_ROUNDS=NUMBER replaces the five rounds'
+	@echo '                  BENCH_LANES=NUMBER runs that many clusters at once'
 	@echo '                  BENCH=cycle measures the cost of a cycle'
 	@echo '                  BENCH=commands measures the CPU time of the commands'
 	@echo '                  BENCH=cib measures the cost of a large CIB'
