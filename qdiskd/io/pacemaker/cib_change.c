@@ -131,8 +131,6 @@ const char *cib_replaceable_policy(const struct cib *cib)
 
 /* ---- The repetition of a status query ---- */
 
-#define RETRIES "pcmk_status_retries"
-
 /* Otherwise Pacemaker may ask for the status to choose a device, and that should be repeated. */
 static bool has_static_targets(const struct cib_primitive *p)
 {
@@ -144,7 +142,7 @@ static bool has_static_targets(const struct cib_primitive *p)
 
 static bool retries_are_saved(const struct cib_primitive *p)
 {
-	return value_in(p->own, "meta_attributes", CIB_SAVED RETRIES)[0] != '\0';
+	return value_in(p->own, "meta_attributes", CIB_SAVED CIB_RETRIES)[0] != '\0';
 }
 
 void cib_retrying_devices_visit(const struct cib *cib, void (*visit)(const char *id))
@@ -152,7 +150,7 @@ void cib_retrying_devices_visit(const struct cib *cib, void (*visit)(const char 
 	for_each_primitive (p, cib) {
 		if (is_device(p->own) && p->device &&
 		    agent_has_trait(p->device->agent, AGENT_KNOWS_POWER) && is_editable(p) &&
-		    has_static_targets(p) && !parameter(p, RETRIES)[0] && !retries_are_saved(p))
+		    has_static_targets(p) && !parameter(p, CIB_RETRIES)[0] && !retries_are_saved(p))
 			visit(xml_text(p->own, "id"));
 	}
 }
@@ -162,7 +160,7 @@ void cib_saved_retries_visit(const struct cib *cib, void (*visit)(const char *id
 	for_each_primitive (p, cib) {
 		if (is_device(p->own) && retries_are_saved(p))
 			visit(xml_text(p->own, "id"),
-			      is_editable(p) && strcmp(parameter(p, RETRIES), "1") == 0);
+			      is_editable(p) && strcmp(parameter(p, CIB_RETRIES), "1") == 0);
 	}
 }
 
@@ -329,7 +327,7 @@ void cib_saved_settings_visit(const struct cib *cib, void (*visit)(const char *n
 {
 	for_each_below (pair, cib->tree->configuration, "nvpair") {
 		if (strncmp(xml_text(pair, "name"), CIB_SAVED, strlen(CIB_SAVED)) == 0 &&
-		    !xml_is(pair, "name", CIB_SAVED RETRIES))
+		    !xml_is(pair, "name", CIB_SAVED CIB_RETRIES))
 			visit(xml_text(pair, "name"));
 	}
 }

@@ -91,17 +91,19 @@ static uint32_t pairs_digest(uint32_t digest, const xmlNode *e)
 	return digest;
 }
 
-/* Meta attributes and IDs are left out, because tools change them without changing the device. */
+/* Meta attributes and IDs are left out, because tools change them without changing the device. So is
+ * the parameter that add-disk adds, which must neither void a proof nor end a distrust. */
 static uint32_t parameters_digest(const xmlNode *e)
 {
+	const bool has_added = cib_value_below(e, CIB_SAVED CIB_RETRIES) != NULL;
 	uint32_t digest = 0;
 
-	if (!e)
-		return 0;
 	for_each_element (set, e, "instance_attributes") {
-		for_each_element (pair, set, "nvpair")
-			digest += qd_text_digest(qd_text_digest(0, xml_text(pair, "value")),
-						 xml_text(pair, "name"));
+		for_each_element (pair, set, "nvpair") {
+			if (!has_added || !xml_is(pair, "name", CIB_RETRIES))
+				digest += qd_text_digest(qd_text_digest(0, xml_text(pair, "value")),
+							 xml_text(pair, "name"));
+		}
 	}
 	return digest;
 }

@@ -28,6 +28,9 @@
 #define CIB_TRUE  "true yes on y 1"
 #define CIB_FALSE "false no off n 0"
 
+/** The parameter of a fence device that add-disk sets to 1. */
+#define CIB_RETRIES "pcmk_status_retries"
+
 /** A <primitive> of class stonith, even one that is disabled. */
 struct cib_primitive {
 	xmlNode *own;

@@ -452,6 +452,26 @@ static uint32_t digest(const char *options, const char *resources, const char *r
 	return cib.digest;
 }
 
+static uint32_t device_digest(const char *resources)
+{
+	(void)digest("", resources, "");
+	return cib.device[0].digest;
+}
+
+TEST(parameter_that_add_disk_adds_does_not_change_a_device)
+{
+#define DEVICE(pairs, meta)                                                                    \
+	"<primitive id='bmc' class='stonith' type='fence_ipmilan'><instance_attributes>" pairs \
+	"</instance_attributes><meta_attributes>" meta "</meta_attributes></primitive>"
+#define RETRIES NVPAIR("pcmk_status_retries", "1")
+	const uint32_t before = device_digest(DEVICE(NVPAIR("ip", "a"), ""));
+
+	is(device_digest(DEVICE(NVPAIR("ip", "a") RETRIES,
+				NVPAIR("qdisk-saved-pcmk_status_retries", "default"))),
+	   before);
+	assert_int_not_equal(device_digest(DEVICE(NVPAIR("ip", "a") RETRIES, "")), before);
+}
+
 TEST(digest_changes_only_with_the_fence_devices)
 {
 	const uint32_t before = digest("", BMC(NVPAIR("password", "a")), "");
