@@ -40,12 +40,13 @@ bool fencing_is_left_to_controller(const struct qd_state *s, uint32_t id, uint64
 	return !later_vote_depends_on(s, peer_of(s, id));
 }
 
-/* If the local Pacemaker cannot tell, the peer's last block shows whether it was part of the cluster. */
+/* The last survey may be older than a stop of the peer's Pacemaker, which the peer's block shows too. */
 bool fencing_keeps_off(const struct qd_state *s, uint32_t id)
 {
-	if (s->means.joined)
-		return qd_has(s->means.spared, id);
-	return s->means.has_cib && !(peer_of(s, id)->block.ext.flags & QD_EXT_PACEMAKER);
+	if (qd_has(s->means.spared, id))
+		return true;
+	return s->means.has_cib && !qd_has(s->unclean, id) &&
+	       !(peer_of(s, id)->block.ext.flags & QD_EXT_PACEMAKER);
 }
 
 /* ---- Members ---- */

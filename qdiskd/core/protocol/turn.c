@@ -61,7 +61,8 @@ static bool pacemaker_is_done(const struct qd_input *in, uint64_t since_ms)
 }
 
 /* Return true if the partition must withdraw the vote. If the loss of quorum would do harm,
- * Pacemaker's first operation may finish, because its device may only be slow. */
+ * Pacemaker's first operation may finish, because its device may only be slow. Even under freeze it
+ * aborts the transition, and with it the notifications that follow the fencing. */
 static bool time_is_up(const struct qd_state *s, const struct qd_input *in)
 {
 	const struct qd_fence_progress *progress = &in->probe.progress;
@@ -69,7 +70,9 @@ static bool time_is_up(const struct qd_state *s, const struct qd_input *in)
 
 	if (in->now_ms < end_ms)
 		return false;
-	return progress->freezes || progress->has_failed || pacemaker_is_done(in, end_ms);
+	if (progress->freezes && (in->fencing.plain_services || !s->cs.quorate))
+		return true;
+	return progress->has_failed || pacemaker_is_done(in, end_ms);
 }
 
 /* Return true if the Pacemaker of some member may still have quorum. */

@@ -97,6 +97,28 @@ SCENARIO(scheduler_fences_a_node_that_hangs)
 	scheduler_fences_after(w, sim_freeze);
 }
 
+/* A loss of quorum would abort the transition that notifies the clones. */
+static void expect_takeover_with_quorum(struct sim_world *w, const struct sim_node *lost)
+{
+	w->goal.quorate = 1u << survivor_of(w, lost)->index;
+	w->goal.quorate_from = w->now;
+	w->goal.quorate_name = "survivor-quorum";
+	expect_takeover(w, lost);
+}
+
+SCENARIO(scheduler_keeps_quorum_while_a_slow_device_acts)
+{
+	for (uint32_t cluster = 0; cluster < CLUSTERS && !w->check.failed; cluster++) {
+		struct sim_node *lost =
+			cluster_start(w, setup_of(cluster, /* notifies */ true), false);
+
+		for (uint32_t i = 0; i < w->setup.nodes; i++)
+			w->node[i].pacemaker.operation_ms = QD_TURN_MS + 5000;
+		cable_is_pulled(w, lost);
+		expect_takeover_with_quorum(w, lost);
+	}
+}
+
 /* The daemons are told that the services are plain, as if the CIB had been misread. */
 SCENARIO(checker_reports_a_fencing_before_the_scheduler)
 {
@@ -163,7 +185,7 @@ SCENARIO(victim_of_a_wrong_plug_is_gone_before_the_services_start)
 
 		w->setup.wrong_plugs = qd_bit(lost->id);
 		cable_is_pulled(w, lost);
-		expect_takeover(w, lost);
+		(w->setup.notifies ? expect_takeover_with_quorum : expect_takeover)(w, lost);
 		EXPECT(lost->self_fenced, "the node has not reset itself");
 	}
 }

@@ -145,8 +145,11 @@ CASE(outdated_survey_spares_no_node, has_stopped_pacemaker, means.current = fals
      keeps_later_partitions_waiting(), is_lost(), stage_is(IDLE))
 CASE(methods_do_not_switch_a_spared_node_on, has_stopped_pacemaker, means.no_methods = 0, dies(),
      stage_is(METHODS), assert_true(m.order.keeps_off))
+CASE(block_shows_a_stop_of_pacemaker_before_the_survey_does, with_controller, means.no_methods = 0,
+     dies(), assert_true(m.order.keeps_off))
 CASE(methods_reboot_a_node_that_pacemaker_wants_fenced, with_controller, means.no_methods = 0,
-     dies(), stage_is(METHODS), assert_false(m.order.keeps_off))
+     peer(3)->ext.flags |= QD_EXT_PACEMAKER, cycle(), dies(), stage_is(METHODS),
+     assert_false(m.order.keeps_off))
 CASE(methods_reboot_any_node_of_a_cluster_without_pacemaker, with_methods, dies(),
      assert_false(m.order.keeps_off))
 
