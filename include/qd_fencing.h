@@ -160,6 +160,7 @@ struct qd_fence_means {
 	bool needs_quorum; /* it is running, and its controller fences no node without quorum */
 	bool controller_fences; /* it may be running, so that with quorum its controller decides */
 	qd_mask spared;		/* with `joined`: the nodes that it shows as cleanly stopped */
+	bool manages_nothing;	/* it manages no resource, so its scheduler fences no node */
 	uint32_t dc;		/* the ID of its DC; 0 if that is unknown */
 	qd_mask unclean;	/* the nodes that the controller does not know to be down */
 };

@@ -113,6 +113,7 @@ static struct qd_fence_means means_of(const struct daemon *d)
 		.current = runs && !w->superseded,
 		.needs_quorum = runs && !cluster->ignores_quorum,
 		.controller_fences = pacemaker_may_run(d),
+		.manages_nothing = cluster->manages_nothing,
 		.dc = cluster->dc,
 		.unclean = cluster->nodes.unclean,
 	};

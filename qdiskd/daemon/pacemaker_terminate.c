@@ -40,6 +40,20 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 	t->retry_ms = now_ms + RETRY_MS;
 }
 
+/* The daemon that has set the attribute may have stopped since. A node that recovers begins a new
+ * incarnation, and so deletes its own. */
+static void recovery_notice(struct daemon *d)
+{
+	const struct qd_state *s = &d->engine.state;
+	struct pacemaker_terminate *t = &d->pacemaker_terminate;
+
+	if (!s->self.has_heartbeat || s->self.incarnation == t->incarnation ||
+	    d->pacemaker.survey.state != SURVEY_RUNNING)
+		return;
+	t->incarnation = s->self.incarnation;
+	t->unsure |= qd_bit(d->params.node_id);
+}
+
 void pacemaker_terminate_tick(struct daemon *d)
 {
 	struct pacemaker_terminate *t = &d->pacemaker_terminate;
@@ -48,6 +62,7 @@ void pacemaker_terminate_tick(struct daemon *d)
 	const uint64_t now_ms = daemon_now_ms();
 	struct fence_task task;
 
+	recovery_notice(d);
 	if (!due || t->helper.running || now_ms < t->retry_ms)
 		return;
 	t->node = qd_lowest(due);

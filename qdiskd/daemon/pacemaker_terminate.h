@@ -10,10 +10,12 @@ struct daemon;
 /** All zero is the initial state. */
 struct pacemaker_terminate {
 	struct fence_helper helper;
-	uint32_t node;	   /* the node for which the helper runs, or has run last */
-	bool sets;	   /* that helper sets the attribute, and does not delete it */
-	qd_mask set;	   /* the nodes for which this daemon has set it */
-	qd_mask unsure;	   /* those for which the last helper has failed */
+	uint32_t node;	/* the node for which the helper runs, or has run last */
+	bool sets;	/* that helper sets the attribute, and does not delete it */
+	qd_mask set;	/* the nodes for which this daemon has set it */
+	qd_mask unsure; /* those for which it may be set or not */
+	uint64_t
+		incarnation; /* the last one of this node for which its own has been due for deletion */
 	uint64_t retry_ms; /* after a failure, no helper is started before this time */
 };
 

@@ -26,6 +26,22 @@ static void on_done(void *arg, enum fence_outcome outcome, uint64_t now_ms)
 				     "seconds to start the services");
 }
 
+/* Record whether quorum has lapsed at the loss of a node. The scheduler may run before the five seconds are
+ * over, and their end would then abort the transition with the notifications. Once a node has joined, the
+ * wait has its purpose. */
+static void lapse_update(struct pacemaker_wake *w, const struct qd_state *s)
+{
+	if (s->cs.members & ~w->members) {
+		w->members = 0;
+		w->lapsed = false;
+	} else if (!s->cs.quorate && s->cs.members != w->members) {
+		w->members = s->cs.members;
+		w->lapsed = s->means.controller_fences && !s->fence_first.plain;
+	}
+	if (s->cs.quorate)
+		w->members = s->cs.view;
+}
+
 void pacemaker_wake_update(struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
@@ -33,10 +49,11 @@ void pacemaker_wake_update(struct daemon *d)
 	struct pacemaker_wake *w = &d->pacemaker_wake;
 	struct fence_task task;
 
+	lapse_update(w, s);
 	w->wanted |= s->fence_first.waits && !s->cs.quorate;
-	if (!w->wanted || !s->cs.quorate || w->helper.running)
+	if (!(w->wanted || w->lapsed) || !s->cs.quorate || w->helper.running)
 		return;
-	w->wanted = false;
+	w->wanted = w->lapsed = false;
 	task = fence_task_of(&d->config, self, self, "");
 	w->helper = (struct fence_helper){ .on_message = on_message, .done = on_done };
 	if (fence_helper_start(&w->helper, &d->runner, FENCE_TASK_WAKE, &task, daemon_now_ms()))

@@ -43,7 +43,7 @@ bool fencing_is_left_to_controller(const struct qd_state *s, uint32_t id, uint64
 /* The last survey may be older than a stop of the peer's Pacemaker, which the peer's block shows too. */
 bool fencing_keeps_off(const struct qd_state *s, uint32_t id)
 {
-	if (qd_has(s->means.spared, id))
+	if (qd_has(s->means.spared, id) || s->means.manages_nothing)
 		return true;
 	return s->means.has_cib && !qd_has(s->unclean, id) &&
 	       !(peer_of(s, id)->block.ext.flags & QD_EXT_PACEMAKER);
@@ -52,8 +52,14 @@ bool fencing_keeps_off(const struct qd_state *s, uint32_t id)
 /* ---- Members ---- */
 
 /* A DC that fences itself takes its transition with it, and its successor finds the node fenced. It must
- * therefore leave the membership first, so that the successor fences it. While corosync's traffic stands
- * still, it may be leaving anyway, and a kill could reach it after its boot. */
+ * therefore leave the membership first, if the successor will fence it and has notifications to send. */
+static bool dc_must_leave(const struct qd_state *s, uint32_t id)
+{
+	return s->means.dc == id && !s->fence_first.plain && !s->means.manages_nothing;
+}
+
+/* While corosync's traffic stands still, the DC may be leaving anyway, and a kill could reach it after its
+ * boot. */
 static void dc_remove(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_fence_attempt *attempt = &peer_mut(s, id)->op.attempt;
@@ -74,7 +80,7 @@ void member_hand_over(struct qd_state *s, uint32_t id, uint64_t now_ms, struct q
 		attempt->handed_over_ms = now_ms;
 	if (attempt->terminates)
 		return;
-	if ((attempt->has_killed || (s->means.dc == id && !s->fence_first.plain)) &&
+	if ((attempt->has_killed || dc_must_leave(s, id)) &&
 	    now_ms < attempt->handed_over_ms + leaving_ms) {
 		dc_remove(s, id, now_ms, out);
 		return;

@@ -229,6 +229,7 @@ static uint16_t block_flags(const struct qd_state *s, uint64_t now_ms)
 	const uint64_t uptime_s = s->first_start_ms ? (now_ms - s->first_start_ms) / 1000 + 1 : 0;
 
 	return (uint16_t)((test_is_overdue(s, now_ms) ? QD_BLOCK_TEST_PENDING : 0) |
+			  (s->means.has_cib ? QD_BLOCK_POLLS : 0) |
 			  (uptime_s < QD_BLOCK_UPTIME ? uptime_s : QD_BLOCK_UPTIME));
 }
 

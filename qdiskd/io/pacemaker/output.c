@@ -156,8 +156,11 @@ static int cluster_read(const xmlNode *root, const struct cib *cib, struct pacem
 			ret->no_device |= node_bit(node);
 	}
 	ret->dc = qd_lowest(node_bit(xml_child(xml_child(root, "summary"), "current_dc")));
-	for_each_below (resource, resources, "resource")
+	ret->manages_nothing = xml_below(resources, resources, "resource") != NULL;
+	for_each_below (resource, resources, "resource") {
 		ret->busy |= is_changing(resource);
+		ret->manages_nothing &= xml_is(resource, "managed", "false");
+	}
 	ret->devices_digest = cib ? devices_digest(root, cib) : 0;
 	return 0;
 }

@@ -44,7 +44,8 @@ struct pacemaker_cluster {
 	/* Changes with the configuration of the fence devices, and whenever Pacemaker's own monitor
 	 * of a device fails or recovers. */
 	uint32_t devices_digest;
-	uint32_t dc; /* the node ID of the DC; 0 if there is none */
+	bool manages_nothing; /* there are resources, but none of them is managed */
+	uint32_t dc;	      /* the node ID of the DC; 0 if there is none */
 };
 
 /**

@@ -41,7 +41,8 @@
 	X(shortest_timeout_ms) \
 	X(has_dates) \
 	X(recovery) \
-	X(cluster.dc)
+	X(cluster.dc) \
+	X(cluster.manages_nothing)
 /* clang-format on */
 
 void survey_format(const struct survey *survey, char *ret_text, size_t size)

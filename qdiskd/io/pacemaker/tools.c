@@ -13,6 +13,8 @@
 
 #define SECONDS_LEN 32u
 
+#define NO_SUCH_OBJECT 105 /* the exit status of Pacemaker's tools for that */
+
 /* crm_mon can print more about a resource than the CIB has. Only the pages in use take memory. */
 #define OUTPUT_MAX (2 * CIB_BYTES_MAX)
 
@@ -101,14 +103,31 @@ int pacemaker_wake(struct runner *r, uint64_t limit_ms)
 	return run(r, &job, what, limit_ms);
 }
 
+/* The scheduler takes any positive number as true. This one tells our request from an administrator's. */
+#define TERMINATE_VALUE "734757"
+
+static int terminate_run(struct runner *r, struct runner_job *job, const char *node,
+			 const char *action, uint64_t limit_ms)
+{
+	const struct runner_command what = { .args = { "attrd_updater", "--name=terminate", action,
+						       "--node", node } };
+
+	return run_for_output(r, job, what, limit_ms);
+}
+
 int pacemaker_terminate(struct runner *r, const char *node, bool wanted, uint64_t limit_ms)
 {
-	const struct runner_command what = { .args = { "attrd_updater", "--name=terminate",
-						       wanted ? "--update=true" : "--delete",
-						       "--node", node } };
-	struct runner_job job = { .output = NULL };
+	struct runner_job job;
+	int code = terminate_run(r, &job, node, wanted ? "--update=" TERMINATE_VALUE : "--query",
+				 limit_ms);
+	const bool deletes = !wanted && code == 0 && strstr(job.output, "\"" TERMINATE_VALUE "\"");
 
-	return run(r, &job, what, limit_ms);
+	free(job.output);
+	if (!deletes)
+		return !wanted && code == NO_SUCH_OBJECT ? 0 : code;
+	code = terminate_run(r, &job, node, "--delete", limit_ms);
+	free(job.output);
+	return code;
 }
 
 int pacemaker_confirm_off(struct runner *r, const char *node, uint64_t limit_ms,

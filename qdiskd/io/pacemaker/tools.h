@@ -56,7 +56,8 @@ int pacemaker_power_on(struct runner *r, const char *node, uint64_t timeout_ms, 
 /** Update a transient attribute of this node, so that the DC runs its scheduler at once. */
 int pacemaker_wake(struct runner *r, uint64_t limit_ms);
 
-/** Set or delete the transient attribute "terminate" of a node, which makes the scheduler fence it. */
+/** Set or delete the transient attribute "terminate" of a node, which makes the scheduler fence it. One
+ * that somebody else has set is not deleted. */
 int pacemaker_terminate(struct runner *r, const char *node, bool wanted, uint64_t limit_ms);
 
 /** Tell the fencer that an administrator has turned the node off. `job` is how the command ended. */

@@ -10,7 +10,7 @@ int fence_helper_start(struct fence_helper *helper, struct runner *runner, const
 		       const struct fence_task *task, uint64_t now_ms)
 {
 	(void)runner, (void)now_ms;
-	is(task->node_id, 2);
+	is(task->node_id, d.engine.state.self.has_heartbeat ? 1 : 2);
 	helper->running = true;
 	started = name;
 	return 0;
@@ -54,6 +54,10 @@ CASE(deletion_does_not_overtake_the_update, is_being_set, wanted(false), tick_st
      helper_ends(FENCE_SUCCEEDED), tick_starts(FENCE_TASK_SPARE))
 CASE(failed_update_is_repeated_after_a_pause, is_being_set, helper_ends(FENCE_FAILED),
      tick_starts(""), clock_ms += 2000, tick_starts(FENCE_TASK_TERMINATE))
+CASE(node_that_has_recovered_deletes_its_own_attribute_once, is_being_set,
+     helper_ends(FENCE_SUCCEEDED), d.pacemaker.survey.state = SURVEY_RUNNING,
+     d.engine.state.self.incarnation = 7, d.engine.state.self.has_heartbeat = true, tick_starts(""),
+     tick_starts(FENCE_TASK_SPARE), helper_ends(FENCE_SUCCEEDED), tick_starts(""), tick_starts(""))
 CASE(failed_deletion_is_repeated, is_being_set, helper_ends(FENCE_SUCCEEDED), wanted(false),
      tick_starts(FENCE_TASK_SPARE), helper_ends(FENCE_FAILED), clock_ms += 2000,
      tick_starts(FENCE_TASK_SPARE))

@@ -46,3 +46,27 @@ TEST(pacemaker_keeps_its_delay_after_any_other_loss_of_quorum, setup)
 	cycle_ends(/* waits */ false, /* quorate */ true);
 	is(wakes, 0);
 }
+
+static void quorum_lapses_with(qd_mask members)
+{
+	d.engine.state.means.controller_fences = true;
+	d.engine.state.cs.members = d.engine.state.cs.view = 3;
+	cycle_ends(/* waits */ false, /* quorate */ true);
+	d.engine.state.cs.members = d.engine.state.cs.view = members;
+	cycle_ends(/* waits */ false, /* quorate */ false);
+	cycle_ends(/* waits */ false, /* quorate */ true);
+}
+
+CASE(pacemaker_is_woken_if_quorum_has_lapsed_at_a_loss, setup, quorum_lapses_with(2), is(wakes, 1))
+
+TEST(pacemaker_keeps_its_delay_if_a_node_has_joined, setup)
+{
+	d.engine.state.means.controller_fences = true;
+	d.engine.state.cs.members = d.engine.state.cs.view = 7;
+	cycle_ends(/* waits */ false, /* quorate */ true);
+	d.engine.state.cs.members = d.engine.state.cs.view = 2;
+	cycle_ends(/* waits */ false, /* quorate */ false);
+	d.engine.state.cs.members = d.engine.state.cs.view = 3;
+	cycle_ends(/* waits */ false, /* quorate */ true);
+	is(wakes, 0);
+}

@@ -12,6 +12,7 @@ static void node_3_hosts(void)
 	m.in.fencing.freezes = m.in.fencing.plain_services = true;
 	m.in.probe.progress = (struct qd_fence_progress){ .accounted = 7, .freezes = true };
 	peer(3)->ext.flags |= QD_EXT_PACEMAKER | QD_EXT_WAS_QUORATE;
+	peer(3)->flags |= QD_BLOCK_POLLS;
 	cycles(2);
 	reset_record();
 }
@@ -133,6 +134,12 @@ CASE(running_node_is_left_to_the_scheduler, scheduler_must_fence, node_3_is_sepa
      votes_at_once())
 CASE(node_that_pacemaker_has_forgotten_is_fenced_first, scheduler_must_fence, node_3_is_separated(),
      m.in.probe.progress.accounted = 3, is_fenced_first())
+CASE(node_of_the_previous_release_is_fenced_first, scheduler_must_fence, peer(3)->flags = 0,
+     node_3_is_separated(), is_fenced_first())
+CASE(node_that_pacemaker_wants_again_is_left_to_the_scheduler, scheduler_must_fence,
+     m.in.fencing.unfenceable = N3, node_3_is_separated(), m.in.probe.progress.accounted = 3,
+     cycles(10 * SECOND), m.in.probe.progress.accounted = 7, m.in.fencing.unfenceable = 0,
+     votes_at_once())
 CASE(fencing_that_has_begun_keeps_the_vote_waiting, fencing_has_begun,
      m.in.fencing.plain_services = false, is_fenced_first())
 CASE(change_of_the_services_ends_the_wait_before_the_fencing, node_3_hosts, node_3_is_separated(),

@@ -173,6 +173,12 @@ CASE(no_request_replaces_the_attribute_when_quorum_is_lost, scheduler_is_asked,
 CASE(dc_that_survives_the_kill_gets_the_attribute, with_controller, means.dc = 3,
      m.s.params.allow_kill = false, dies(), cycles(10 * SECOND), is(m.kills, 1),
      is(qd_nodes_to_terminate(&m.s), 0), cycles(4 * SECOND), is(qd_nodes_to_terminate(&m.s), N3))
+CASE(dc_that_nobody_would_fence_is_not_killed, with_controller, means.dc = 3,
+     means.manages_nothing = true, m.s.params.allow_kill = false, dies(), cycles(SECOND),
+     is(m.kills, 0))
+CASE(methods_do_not_switch_an_unmanaged_node_on, with_controller, means.no_methods = 0,
+     means.manages_nothing = true, peer(3)->ext.flags |= QD_EXT_PACEMAKER, cycle(), dies(),
+     assert_true(m.order.keeps_off))
 CASE(dc_of_plain_services_gets_the_attribute_at_once, with_controller, means.dc = 3,
      m.in.fencing.plain_services = true, dies(), is(qd_nodes_to_terminate(&m.s), N3))
 CASE(scheduler_that_does_not_act_is_a_failure, scheduler_is_asked, cycles(120 * SECOND),

@@ -38,13 +38,13 @@ node_without_power_fencing_is_reported_in_outage_mode() {
 reports() { status_is 1 "(.safe | not) and any(.problems[]; .text | test(\"$1\"))" true; }
 
 # The device holds the request, so that the next scenario finds it pending.
-member_with_hung_qdiskd_is_reported_to_the_fencer() {
+member_with_hung_qdiskd_is_fenced_by_the_scheduler() {
 	switch_log_clear
 	: > "$RIG_ST/holds.pdu3"
 	qdiskd_freeze 3
 	await $((3 * (RIG_MASTER_S + 20))) switch_called "pdu3 reboot"
 	node_quorate 1 1,2,3
-	[ "$(requests_of 1)" = 1 ]
+	[ "$(requests_of 1)" = 0 ]
 }
 
 # The fencer itself would hold back a query of the busy device, so the test is for another one.
@@ -60,7 +60,7 @@ member_with_hung_qdiskd_is_fenced_once() {
 	await 90 log_contains 1 "fence n3 success"
 	await 90 fencing_is_over 1
 	fenced_once 3 0
-	[ "$(requests_of 1) $(requests_of 2)" = "1 0" ]
+	[ "$(requests_of 1) $(requests_of 2)" = "0 0" ]
 	await 90 test_reaches_the_device
 }
 
@@ -105,7 +105,7 @@ master_without_pacemaker_leaves_a_hung_qdiskd_to_another_node() {
 	qdiskd_freeze 3
 	only_n3_is_fenced
 	log_contains 1 "is not fenced by this node, because Pacemaker is not running here"
-	[ "$(requests_of 2)" = 1 ]
+	[ "$(requests_of 2)" = 0 ]
 }
 
 master_without_pacemaker_leaves_a_hung_node_to_another_node() {
@@ -133,7 +133,7 @@ fencer_rig_start 3 "allow_kill: 0;outage_mode: 1"
 for n in 1 2 3; do pdu_device pdu$n $n; done | pacemaker_configure stonith-timeout=120s
 scenario cluster_starts_with_ordinary_devices
 scenario node_without_power_fencing_is_reported_in_outage_mode
-scenario member_with_hung_qdiskd_is_reported_to_the_fencer
+scenario member_with_hung_qdiskd_is_fenced_by_the_scheduler
 scenario no_device_is_queried_while_a_fencing_is_pending
 scenario member_with_hung_qdiskd_is_fenced_once
 scenario master_misses_a_change_of_outlets

@@ -84,6 +84,21 @@ clone_is_notified_despite_a_priority_delay() {
 	survivor_keeps_quorum_and_is_notified
 }
 
+n2_is_to_terminate() { node_exec 1 attrd_updater --query --name terminate --node n2 2> /dev/null | grep -q 'value="[0-9]'; }
+
+# The master's daemon stops while the device refuses, so it cannot take its request back.
+member_that_recovers_deletes_the_attribute() {
+	node_exec 1 qdisk-tool set path_timeout=15s --yes > /dev/null
+	dc_choose 1
+	cluster_is_complete
+	touch "$RIG_ST/power-broken"
+	lun_path 2 err
+	await 90 n2_is_to_terminate
+	qdiskd_stop 1
+	lun_path 2 ok
+	await 60 refute n2_is_to_terminate
+}
+
 member_without_the_disk_is_fenced() {
 	node_exec 1 qdisk-tool set path_timeout=15s --yes > /dev/null
 	dc_choose "$1"
@@ -91,7 +106,7 @@ member_without_the_disk_is_fenced() {
 	since=$(rig_now)
 	lun_path 2 err
 	survivor_is_notified
-	await 30 refute node_exec 1 attrd_updater --query --name terminate --node n2 --quiet
+	await 30 refute n2_is_to_terminate
 }
 clone_is_notified_when_a_member_is_fenced() { member_without_the_disk_is_fenced 1; }
 clone_is_notified_when_the_dc_is_fenced_as_a_member() { member_without_the_disk_is_fenced 2; }
@@ -210,6 +225,7 @@ for kind in $KINDS; do
 	run_long 2 freeze paused_node_is_not_replaced_on_the_word_of_a_device_that_has_lied
 	[ "$kind" != add ] || run_long 2 freeze clone_is_notified_when_a_member_is_fenced
 	[ "$kind" != add ] || run_long 2 freeze clone_is_notified_when_the_dc_is_fenced_as_a_member
+	[ "$kind" != add ] || run_long 2 freeze member_that_recovers_deletes_the_attribute
 	run_long 3 stop clone_is_notified_after_a_loss_of_power
 	run_long 4 freeze clone_is_notified_after_a_pulled_cable
 done
