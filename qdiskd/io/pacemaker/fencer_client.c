@@ -67,7 +67,7 @@ struct listener {
 	uint64_t drained_ms;  /* every notification from before this time has been handled */
 	uint64_t idle_ms[QD_NODE_MAX]; /* the last such time at which the node had no operation */
 	uint64_t awaited_until_ms[QD_NODE_MAX]; /* 0 once the result has arrived */
-	struct cib cib; /* has the nodes' names; all zero between two uses */
+	struct cib cib; /* has the nodes' names; all zero unless an operation is pending */
 };
 
 /* The library passes no argument of its caller to a callback. */
@@ -183,7 +183,10 @@ static bool pending_read(struct listener *l)
 	}
 	l->history_changed = false;
 	stonith_history_free(history);
-	cib_done(&l->cib);
+
+	/* The notice to the victim of a false success must not wait until a large CIB has been read. */
+	if (!l->listed && !l->pending)
+		cib_done(&l->cib);
 	return true;
 }
 
