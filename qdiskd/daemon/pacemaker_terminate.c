@@ -65,7 +65,9 @@ void pacemaker_terminate_tick(struct daemon *d)
 	recovery_notice(d);
 	if (!due || t->helper.running || now_ms < t->retry_ms)
 		return;
-	t->node = qd_lowest(due);
+
+	/* A deletion that keeps failing must not hold up a fencing. */
+	t->node = qd_lowest(due & wanted ? due & wanted : due);
 	t->sets = qd_has(wanted, t->node);
 	task = fence_task_of(&d->config, t->node, d->params.node_id, daemon_node_name(d, t->node));
 	t->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };

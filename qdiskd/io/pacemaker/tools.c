@@ -13,8 +13,6 @@
 
 #define SECONDS_LEN 32u
 
-#define NO_SUCH_OBJECT 105 /* the exit status of Pacemaker's tools for that */
-
 /* crm_mon can print more about a resource than the CIB has. Only the pages in use take memory. */
 #define OUTPUT_MAX (2 * CIB_BYTES_MAX)
 
@@ -123,8 +121,10 @@ int pacemaker_terminate(struct runner *r, const char *node, bool wanted, uint64_
 	const bool deletes = !wanted && code == 0 && strstr(job.output, "\"" TERMINATE_VALUE "\"");
 
 	free(job.output);
+
+	/* The query of an attribute that has never been set fails, with a status that varies by release. */
 	if (!deletes)
-		return !wanted && code == NO_SUCH_OBJECT ? 0 : code;
+		return !wanted && code > 0 && code != PACEMAKER_BUSY ? 0 : code;
 	code = terminate_run(r, &job, node, "--delete", limit_ms);
 	free(job.output);
 	return code;

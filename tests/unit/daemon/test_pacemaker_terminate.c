@@ -58,6 +58,8 @@ CASE(node_that_has_recovered_deletes_its_own_attribute_once, is_being_set,
      helper_ends(FENCE_SUCCEEDED), d.pacemaker.survey.state = SURVEY_RUNNING,
      d.engine.state.self.incarnation = 7, d.engine.state.self.has_heartbeat = true, tick_starts(""),
      tick_starts(FENCE_TASK_SPARE), helper_ends(FENCE_SUCCEEDED), tick_starts(""), tick_starts(""))
+CASE(update_goes_before_a_deletion, is_being_set, helper_ends(FENCE_FAILED),
+     d.pacemaker_terminate.unsure |= 1, clock_ms += 2000, tick_starts(FENCE_TASK_TERMINATE))
 CASE(failed_deletion_is_repeated, is_being_set, helper_ends(FENCE_SUCCEEDED), wanted(false),
      tick_starts(FENCE_TASK_SPARE), helper_ends(FENCE_FAILED), clock_ms += 2000,
      tick_starts(FENCE_TASK_SPARE))
