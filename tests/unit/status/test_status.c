@@ -155,6 +155,7 @@ static void snapshot_fill_longest(struct status_snapshot *s, int byte)
 	s->restart_required = false;
 	s->traffic_stalled = s->links_unknown = true;
 	s->has_guests = s->uses_proofs = true;
+	s->fences_first = s->trust_unchecked = true;
 	s->node_count = QD_NODE_MAX;
 	s->heuristic_count = QD_HEURISTICS_MAX;
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
