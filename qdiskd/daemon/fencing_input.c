@@ -163,7 +163,8 @@ void fencing_input_update(struct daemon *d)
 
 	qd_engine_set_fencing(&d->engine, input);
 	d->snapshot.suspension = suspension_of(d);
-	d->snapshot.fences_first = d->params.fencing && input.freezes && input.plain_services &&
+	d->snapshot.fences_first = d->params.fencing && input.freezes &&
+				   (input.plain_services || qd_has_old_member(&d->engine.state)) &&
 				   !input.may_leave_running &&
 				   d->snapshot.suspension == STATUS_NOT_SUSPENDED;
 }

@@ -115,6 +115,13 @@ static const char *why_scheduler_fences(const struct status_snapshot *s)
 	return cib_recovery_text(p->recovery);
 }
 
+static const char *why_qdiskd_fences(const struct status_snapshot *s)
+{
+	return s->pacemaker.recovery == CIB_RECOVERY_PLAIN
+		       ? cib_recovery_text(CIB_RECOVERY_PLAIN)
+		       : "a member has not been upgraded to 1.2.0, so clones may miss notifications";
+}
+
 struct status_fencing_order status_fencing_order(const struct status_snapshot *s)
 {
 	if (s->pacemaker.state != SURVEY_RUNNING || s->suspension != STATUS_NOT_SUSPENDED)
@@ -124,7 +131,7 @@ struct status_fencing_order status_fencing_order(const struct status_snapshot *s
 	if (!survivors_need_vote(s))
 		return (struct status_fencing_order){ .reason = "the survivors need no vote" };
 	return (struct status_fencing_order){ .qdiskd_first = true,
-					      .reason = cib_recovery_text(CIB_RECOVERY_PLAIN) };
+					      .reason = why_qdiskd_fences(s) };
 }
 
 bool status_quorate(const struct status_snapshot *s)

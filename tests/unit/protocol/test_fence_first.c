@@ -136,6 +136,10 @@ CASE(node_that_pacemaker_has_forgotten_is_fenced_first, scheduler_must_fence, no
      m.in.probe.progress.accounted = 3, is_fenced_first())
 CASE(node_of_the_previous_release_is_fenced_first, scheduler_must_fence, peer(3)->flags = 0,
      node_3_is_separated(), is_fenced_first())
+CASE(member_of_the_previous_release_is_recognized, scheduler_must_fence,
+     assert_false(qd_has_old_member(&m.s)), peer(3)->flags = 0, cycles(2),
+     assert_true(qd_has_old_member(&m.s)), node_3_is_separated(),
+     assert_false(qd_has_old_member(&m.s)))
 CASE(node_that_pacemaker_wants_again_is_left_to_the_scheduler, scheduler_must_fence,
      m.in.fencing.unfenceable = N3, node_3_is_separated(), m.in.probe.progress.accounted = 3,
      cycles(10 * SECOND), m.in.probe.progress.accounted = 7, m.in.fencing.unfenceable = 0,

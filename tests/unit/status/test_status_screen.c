@@ -305,6 +305,9 @@ static void pair_with_plain_services(void)
 CASE(screen_says_that_qdiskd_fences_first, pair_with_plain_services, snapshot.fences_first = true,
      assert_shows("qdiskd fences before the vote: all services are plain"),
      snapshot.corosync.quorum = 1, assert_shows(SCHEDULER "the survivors need no vote"))
+CASE(screen_says_that_an_old_member_is_fenced_first, pair_with_plain_services,
+     snapshot.fences_first = true, snapshot.pacemaker.recovery = CIB_RECOVERY_UNKNOWN,
+     assert_shows("qdiskd fences before the vote: a member has not been upgraded"))
 CASE(screen_says_why_the_scheduler_fences, pair_with_plain_services,
      snapshot.pacemaker.recovery = CIB_RECOVERY_UNKNOWN,
      assert_shows(SCHEDULER "Pacemaker's configuration is unknown"),
