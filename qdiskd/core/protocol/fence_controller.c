@@ -40,12 +40,13 @@ bool fencing_is_left_to_controller(const struct qd_state *s, uint32_t id, uint64
 	return !later_vote_depends_on(s, peer_of(s, id));
 }
 
-/* The last survey may be older than a stop of the peer's Pacemaker, which the peer's block shows too. */
+/* The last survey may be older than a stop of the peer's Pacemaker, which the peer's block shows too. The
+ * block does not tell a stop from a death together with corosync, but a proof does. */
 bool fencing_keeps_off(const struct qd_state *s, uint32_t id)
 {
 	if (qd_has(s->means.spared, id) || s->means.manages_nothing)
 		return true;
-	return s->means.has_cib && !qd_has(s->unclean, id) &&
+	return s->means.has_cib && !qd_has(s->unclean | s->proofs.unclean, id) &&
 	       !(peer_of(s, id)->block.ext.flags & QD_EXT_PACEMAKER);
 }
 

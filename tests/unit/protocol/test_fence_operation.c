@@ -147,6 +147,9 @@ CASE(methods_do_not_switch_a_spared_node_on, has_stopped_pacemaker, means.no_met
      stage_is(METHODS), assert_true(m.order.keeps_off))
 CASE(block_shows_a_stop_of_pacemaker_before_the_survey_does, with_controller, means.no_methods = 0,
      dies(), assert_true(m.order.keeps_off))
+CASE(pacemaker_that_has_died_with_corosync_has_not_stopped, with_controller, means.no_methods = 0,
+     peer(3)->ext.corosync_gone_ms = 1, cycle(), m.s.proofs.unclean = N3, dies(), stage_is(METHODS),
+     assert_false(m.order.keeps_off))
 CASE(methods_reboot_a_node_that_pacemaker_wants_fenced, with_controller, means.no_methods = 0,
      peer(3)->ext.flags |= QD_EXT_PACEMAKER, cycle(), dies(), stage_is(METHODS),
      assert_false(m.order.keeps_off))
