@@ -116,7 +116,8 @@ peer_qnetd() {
 	without_disk
 	[ "$RIG_N" = 2 ] || device='model: net\nnet {\nalgorithm: lms'
 	in_switch ip addr add "$ARBITER/24" dev br0
-	rig_spawn nsenter -t "$RIG_SWITCH" -n -- corosync-qnetd -f -s off
+	rig_spawn nsenter -t "$RIG_SWITCH" -n -- corosync-qnetd -f -s off \
+		-S "lock_file=$RIG_ST/qnetd.pid,local_socket_file=$RIG_ST/qnetd.sock" # the lanes share /run
 	power_devices | service_configure
 	for n in $(all_nodes); do
 		sed -i "s/^quorum {/&\ndevice {\n$device\ntls: off\nhost: $ARBITER\n}\n}/; /expected_votes/d" "$RIG_ST/n$n/corosync.conf"
