@@ -340,6 +340,10 @@ for $(values idle '[^ ]*' 2.3000 busy | share) of the time.
 
 $(idle)
 
+Most of qdiskd's time goes into waking up: with this token, it reads and writes the disk and renews its vote five times
+a second. A longer interval would cost less, but delay the proof of death, and rarer renewals would shorten the stall
+that the vote outlasts.
+
 $(sed -n '/^## A large CIB/,$p' $report)
 END
 )
