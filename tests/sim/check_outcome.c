@@ -136,16 +136,19 @@ static bool dc_lacks_quorum(struct sim_world *w, const struct sim_node *n)
 	return false;
 }
 
+/* The time that such a DC has wasted is not charged to the partition that takes over after it. */
 void sim_check_takeover(struct sim_world *w)
 {
 	const struct sim_node *n = waiting_node(w);
+	const bool dc_blocks = n && !sim_has_one_fault(w) && dc_lacks_quorum(w, n);
 
-	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by)
+	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by ||
+	    (w->goal.dc_blocks && !dc_blocks))
 		w->goal.waits_since = w->now;
+	w->goal.dc_blocks = dc_blocks;
 	if (n && w->now - w->goal.waits_since > TAKEOVER_US)
-		sim_fail_unless(
-			w, EXCEPTION(inquorate_dc, !sim_has_one_fault(w) && dc_lacks_quorum(w, n)),
-			"eventual-takeover", n->id, "could fence and take over, but keeps waiting");
+		sim_fail_unless(w, EXCEPTION(inquorate_dc, dc_blocks), "eventual-takeover", n->id,
+				"could fence and take over, but keeps waiting");
 }
 
 bool sim_outcome_is_open(const struct sim_world *w)
