@@ -21,8 +21,9 @@ bool has_left_pacemaker_behind(const struct qd_peer *m)
  *
  * A crash of corosync or of Pacemaker clears the flags too, but stops no service. The block is
  * therefore enough only after a boot, or if it is the shutdown record of a member without Pacemaker.
- * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. A
- * member without a working corosync is inactive, and has yet to be dropped. */
+ * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. It
+ * says nothing about that before its first survey, or while it joins. A member without a working corosync
+ * is inactive, and has yet to be dropped. */
 static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
 {
 	const struct qd_peer *m = peer_of(s, id);
@@ -35,6 +36,8 @@ static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask
 		return true;
 	if ((ext->flags & QD_EXT_BOOTED) && m->block.incarnation != m->host_incarnation)
 		return true;
+	if (!s->fence_first.began || s->fence_first.joins)
+		return false;
 	if (qd_has(s->cs.members, id))
 		return state_is_active(m->block.state) && !qd_has(accounted, id);
 	if (m->op.attempts || peer_reported_as_fenced(m))

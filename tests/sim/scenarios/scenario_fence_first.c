@@ -140,6 +140,19 @@ SCENARIO(node_that_is_lost_while_pacemaker_joins_is_fenced)
 	}
 }
 
+SCENARIO(node_whose_pacemaker_ends_first_while_the_other_joins_is_fenced)
+{
+	struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+
+	w->setup.pacemaker_forgets = true;
+	w->node[0].pacemaker.started_at = w->now;
+	lost->pacemaker.has_exited = true;
+	sim_stage_wait(w, 1500);
+	sim_corosync_stop(w, lost, /* clean */ false);
+	expect_takeover(w, lost);
+	EXPECT(lost->forgotten, "Pacemaker has not forgotten the node");
+}
+
 SCENARIO(node_without_qdiskd_that_is_lost_while_pacemaker_joins_is_fenced)
 {
 	for (uint32_t nodes = 2; nodes <= 4; nodes++) {

@@ -24,6 +24,13 @@ static void node_3_is_separated(void)
 	m.in.probe.progress.unfenced = N3;
 }
 
+static void corosync_of_node_3_crashes(void)
+{
+	peers_are(N3, QD_STATE_NONE);
+	peer(3)->ext.flags = 0;
+	node_3_is_separated();
+}
+
 static void fencing_has_begun(void)
 {
 	node_3_hosts();
@@ -48,9 +55,7 @@ CASE(reboot_answers_the_request_that_has_waited_for_quorum, boots_before_the_age
 /* The followers wait for as long as the master's block says so. */
 TEST(fenced_node_whose_corosync_has_crashed_is_evicted, node_3_hosts)
 {
-	peers_are(N3, QD_STATE_NONE);
-	peer(3)->ext.flags = 0;
-	node_3_is_separated();
+	corosync_of_node_3_crashes();
 	cycles(2 * SECOND);
 	is(m.fences, 1);
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_SUCCESS);
@@ -150,22 +155,32 @@ CASE(change_of_the_services_ends_the_wait_before_the_fencing, node_3_hosts, node
      cycle(), is(m.s.vote.reason, QD_REASON_FENCE_FIRST), m.in.fencing.plain_services = false,
      votes_at_once())
 
-TEST(new_daemon_waits_for_its_survey_and_then_believes_it, scheduler_must_fence)
+static void daemon_is_new(void)
 {
+	scheduler_must_fence();
 	m.s.fence_first = (struct qd_fence_first){ 0 };
 	m.in.fencing.unsurveyed = true;
 	m.in.fencing.fencer = QD_FENCER_NEEDS_QUORUM;
 	m.in.probe.progress.accounted = 0;
-	node_3_is_separated();
+}
+
+static void vote_waits_for_the_first_survey(qd_mask accounted)
+{
 	cycles(2);
 	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
 	m.in.fencing.unsurveyed = false;
 	m.in.fencing.fencer = QD_FENCER_READY;
 	m.in.fencing.means.joined = true;
 	immediate_cycle(60);
-	m.in.probe.progress.accounted = 7;
-	votes_at_once();
+	m.in.probe.progress.accounted = accounted;
 }
+
+CASE(new_daemon_waits_for_its_survey_and_then_believes_it, daemon_is_new, node_3_is_separated(),
+     vote_waits_for_the_first_survey(7), votes_at_once())
+CASE(new_daemon_does_not_take_a_crash_of_corosync_for_a_stop, daemon_is_new,
+     corosync_of_node_3_crashes(), vote_waits_for_the_first_survey(7), votes_at_once())
+CASE(new_daemon_fences_a_crashed_node_that_its_first_survey_lacks, daemon_is_new,
+     corosync_of_node_3_crashes(), vote_waits_for_the_first_survey(3), is_fenced_first())
 
 /* ---- A node that cannot be fenced ---- */
 
