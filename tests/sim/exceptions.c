@@ -59,7 +59,7 @@ void sim_fail_unless(struct sim_world *w, sim_exceptions exceptions, const char 
 {
 	const sim_exceptions first = exceptions & -exceptions;
 
-	if (!first || first == w->setup.refused)
+	if (!first || (first & w->setup.refused))
 		sim_fail(w, name, node_id, text);
 	else if (sim_is_checked(w, name))
 		w->check.used[property_index(name)] |= first;
