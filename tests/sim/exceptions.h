@@ -40,6 +40,7 @@
 	X(different_rounds)   \
 	X(new_daemon)         \
 	X(no_witness)         \
+	X(slow_notice)        \
 	X(stop_policy)        \
 	X(diskless_majority)  \
 	X(barred_vote)        \

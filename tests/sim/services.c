@@ -27,6 +27,22 @@ static bool lacks_witness(const struct sim_world *w, const struct sim_node *n,
 	       n->standing.diskless_at >= host->lied_about_at;
 }
 
+/* Return true if the node's current request to the disk has taken its half of the time for a notice. */
+static bool disk_is_slow(const struct sim_world *w, const struct sim_node *n)
+{
+	const struct qd_engine *e = &n->d.engine;
+
+	return e->phase != QD_PHASE_IDLE &&
+	       sim_local(n, w->now) >= 1000 * e->cycle_start_ms + START_US / 2;
+}
+
+/* With plain services, the vote waits for the victim, however slow the disk is. */
+static bool notice_is_slow(const struct sim_world *w, const struct sim_node *n,
+			   const struct sim_node *host)
+{
+	return w->setup.notifies && host->undead && (disk_is_slow(w, n) || disk_is_slow(w, host));
+}
+
 static bool is_diskless_majority(const struct sim_world *w, const struct sim_node *n)
 {
 	return w->setup.nodes > 2 && n->cast_in_outage_mode;
@@ -35,12 +51,22 @@ static bool is_diskless_majority(const struct sim_world *w, const struct sim_nod
 static void start_check(struct sim_world *w, const struct sim_node *n, const struct sim_node *host)
 {
 	const sim_exceptions exceptions = EXCEPTION(no_witness, lacks_witness(w, n, host)) |
+					  EXCEPTION(slow_notice, notice_is_slow(w, n, host)) |
 					  EXCEPTION(stop_policy, !n->pacemaker.freezes) |
 					  EXCEPTION(diskless_majority, is_diskless_majority(w, n));
 
 	/* Only a device that has lied, or a Pacemaker that has forgotten, can excuse anything. */
 	sim_fail_unless(w, host->undead || host->forgotten ? exceptions : 0, "service-runs-once",
 			n->id, "starts the services while another node still runs them");
+}
+
+/* A controller that hears of its own fencing exits, and leaves the services as they are. */
+static bool may_start(struct sim_world *w, const struct sim_node *n)
+{
+	if (n->undead && n->pacemaker.target[n->id].ended_gen == n->co_gen)
+		return false;
+	return sim_may_serve(w, n) && w->now >= n->pacemaker.starts_at &&
+	       !sim_transition_awaits_fencing(w, n);
 }
 
 void sim_services_start(struct sim_world *w, struct sim_node *n)
@@ -53,8 +79,7 @@ void sim_services_start(struct sim_world *w, struct sim_node *n)
 		p->serves = p->serves && !stops_services(&w->node[i]);
 		hosts |= p->serves ? qd_bit(w->node[i].id) : 0;
 	}
-	if (!sim_may_serve(w, n) || (hosts & n->co.reported_view) ||
-	    w->now < n->pacemaker.starts_at)
+	if ((hosts & n->co.reported_view) || !may_start(w, n))
 		return;
 	sim_trace_add(w, n->id, "Pacemaker starts the services", 0, 0, 0);
 	for_each_node (id, hosts)
