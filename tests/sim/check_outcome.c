@@ -61,6 +61,8 @@ void sim_standing_update(const struct sim_world *w, struct sim_node *n)
 
 	if (!has_disk(w, n))
 		s->diskless_at = w->now;
+	if (!sim_totem_flows(w, n))
+		s->stalled_at = w->now;
 	if (!has_membership(w, n) || !sim_awake(n) || n->score < n->score_max)
 		s->troubled_at = w->now;
 	if (!has_membership(w, n))

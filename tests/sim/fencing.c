@@ -82,7 +82,8 @@ static sim_exceptions repetition_exceptions(const struct sim_world *w, const str
 	const bool has_rejoined = v->rejoined_at + sim_cycles(w, 2) > c->acts_at;
 	const bool is_eligible = !v->on && !sim_has_one_fault(w);
 
-	return EXCEPTION(new_daemon, is_new) | EXCEPTION(late_rejoin, is_eligible && has_rejoined);
+	return EXCEPTION(new_daemon, is_new) | EXCEPTION(late_rejoin, is_eligible && has_rejoined) |
+	       EXCEPTION(foreign_write, qd_has(w->check.forged, v->id));
 }
 
 /* fenced-once: no node switches a device while another member does so, or after that has succeeded and
@@ -102,6 +103,10 @@ void sim_check_fenced_once(struct sim_world *w, const struct sim_node *n, uint32
 
 		if (!c->acts_at || w->now < c->decided_at + sim_cycles(w, 3) ||
 		    !is_undisturbed_since(n, since) || !is_undisturbed_since(by, since))
+			continue;
+
+		/* The fencers' news travels through corosync. */
+		if (n != by && n->standing.stalled_at >= c->acts_at)
 			continue;
 		if (w->now < c->acts_at || (!v->on && v->power_gen <= c->victim_power_gen + 1))
 			sim_fail_unless(w, repetition_exceptions(w, by, v), "fenced-once", n->id,
