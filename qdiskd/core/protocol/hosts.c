@@ -17,13 +17,30 @@ bool has_left_pacemaker_behind(const struct qd_peer *m)
 	return (m->block.ext.flags & flags) == flags;
 }
 
+/* A crash of corosync clears the flags, possibly before this daemon has read them, and a Pacemaker that is
+ * joining cannot tell what ran there either. Unlike a clean stop, it leaves the peer in the membership. */
+static bool has_crashed_unobserved(const struct qd_state *s, uint32_t id)
+{
+	const struct qd_peer *m = peer_of(s, id);
+
+	if (s->fence_first.began && !s->fence_first.joins)
+		return false;
+	return qd_has(s->cs.members, id) && block_reports_dead_corosync(m) &&
+	       peer_still_writes(s, m);
+}
+
+bool becomes_host(const struct qd_state *s, uint32_t id)
+{
+	return block_allows_services(peer_of(s, id)) || has_crashed_unobserved(s, id);
+}
+
 /* Return true if a peer that has allowed services, but whose block no longer does, has none left.
  *
  * A crash of corosync or of Pacemaker clears the flags too, but stops no service. The block is
  * therefore enough only after a boot, or if it is the shutdown record of a member without Pacemaker.
- * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. It
- * says nothing about that before its first survey, or while it joins. A member without a working corosync
- * is inactive, and has yet to be dropped. */
+ * Otherwise Pacemaker must have seen the peer leave cleanly, and not merely have heard of a fencing. That
+ * is unknown before the first survey. A member without a working corosync is inactive, and has yet to be
+ * dropped. */
 static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
 {
 	const struct qd_peer *m = peer_of(s, id);
@@ -36,11 +53,9 @@ static bool has_given_up_services(const struct qd_state *s, uint32_t id, qd_mask
 		return true;
 	if ((ext->flags & QD_EXT_BOOTED) && m->block.incarnation != m->host_incarnation)
 		return true;
-	if (!s->fence_first.began || s->fence_first.joins)
-		return false;
 	if (qd_has(s->cs.members, id))
 		return state_is_active(m->block.state) && !qd_has(accounted, id);
-	if (m->op.attempts || peer_reported_as_fenced(m))
+	if (m->op.attempts || peer_reported_as_fenced(m) || !s->fence_first.began)
 		return false;
 	return !qd_has(accounted | s->fence_first.forgettable, id);
 }
@@ -73,7 +88,7 @@ bool may_host_services(const struct qd_state *s, uint32_t id, qd_mask accounted)
 
 	if (has_been_stopped(s, m) || has_left_without_record(s, id))
 		return false;
-	if (block_allows_services(m))
+	if (becomes_host(s, id))
 		return true;
 	return m->host_incarnation && !has_given_up_services(s, id, accounted);
 }

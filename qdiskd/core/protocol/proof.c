@@ -85,10 +85,14 @@ static bool corosync_has_exited(const struct qd_state *s, uint32_t id)
 	       qd_ring_id_equal(p->ring, s->cs.ring);
 }
 
+bool block_reports_dead_corosync(const struct qd_peer *m)
+{
+	return m->block.ext.corosync_gone_ms > RESTART_MS;
+}
+
 static bool corosync_stays_dead(const struct qd_state *s, uint32_t id)
 {
-	return corosync_has_exited(s, id) &&
-	       peer_of(s, id)->block.ext.corosync_gone_ms > RESTART_MS;
+	return corosync_has_exited(s, id) && block_reports_dead_corosync(peer_of(s, id));
 }
 
 /* Return true if the block that completes this proof is about to be written. */

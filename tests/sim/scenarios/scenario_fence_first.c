@@ -140,17 +140,57 @@ SCENARIO(node_that_is_lost_while_pacemaker_joins_is_fenced)
 	}
 }
 
-SCENARIO(node_whose_pacemaker_ends_first_while_the_other_joins_is_fenced)
+/* Start a cluster in which all Pacemakers are joining but that of the last node, and return that node. */
+static struct sim_node *others_join(struct sim_world *w, uint32_t nodes)
 {
-	struct sim_node *lost = cluster_start(w, sim_stage_default_times(2));
+	struct sim_setup setup = sim_stage_default_times(nodes);
+	struct sim_node *last;
 
+	setup.death_proofs = true;
+	last = cluster_start(w, setup);
 	w->setup.pacemaker_forgets = true;
-	w->node[0].pacemaker.started_at = w->now;
-	lost->pacemaker.has_exited = true;
-	sim_stage_wait(w, 1500);
+	for (uint32_t i = 0; i + 1 < nodes; i++)
+		w->node[i].pacemaker.started_at = w->now;
+	return last;
+}
+
+SCENARIO(node_whose_pacemaker_ends_first_while_the_others_join_is_fenced)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_node *lost = others_join(w, nodes);
+
+		lost->pacemaker.has_exited = true;
+		sim_stage_wait(w, 1500);
+		sim_corosync_stop(w, lost, /* clean */ false);
+		expect_takeover(w, lost);
+		EXPECT(lost->forgotten, "Pacemaker has not forgotten the node");
+	}
+}
+
+SCENARIO(new_daemon_fences_a_node_whose_corosync_has_crashed_while_pacemaker_joins)
+{
+	struct sim_node *lost = others_join(w, 2);
+
+	sim_daemon_kill(w, &w->node[0]);
 	sim_corosync_stop(w, lost, /* clean */ false);
+	sim_stage_wait(w, 500);
+	sim_daemon_start(w, &w->node[0]);
 	expect_takeover(w, lost);
 	EXPECT(lost->forgotten, "Pacemaker has not forgotten the node");
+}
+
+SCENARIO(node_that_stops_cleanly_while_the_others_join_is_not_fenced)
+{
+	for (uint32_t nodes = 2; nodes <= 4; nodes++) {
+		struct sim_node *n = others_join(w, nodes);
+
+		sim_pacemaker_leaves(w, n);
+		n->pacemaker.has_exited = true;
+		sim_stage_wait(w, 1000);
+		sim_corosync_stop(w, n, /* clean */ true);
+		sim_stage_wait(w, 60000);
+		EXPECT(n->on && !fencings(w), "the node was fenced");
+	}
 }
 
 SCENARIO(node_without_qdiskd_that_is_lost_while_pacemaker_joins_is_fenced)
