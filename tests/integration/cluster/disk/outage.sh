@@ -123,11 +123,13 @@ service_moves_when_its_node_dies_together_with_the_disk() {
 	quorum_follows_fencing 1 2
 }
 
+# The disk works between two scenarios. If the node has become master meanwhile, outage mode begins only
+# after its survivor lease.
 sole_survivor_regains_quorum_without_fencing_when_qdiskd_restarts() {
-	local stops
+	local stops lease_s=40
 	stops=$(service_stops 1)
 	lun_all err
-	await $((3 * RIG_MASTER_S)) in_outage_mode 1
+	await $((lease_s + 3 * RIG_MASTER_S)) in_outage_mode 1
 	qdiskd_kill 1
 	qdiskd_start 1
 	await $((3 * (RIG_VOTE_EXPIRY_S + RIG_MASTER_S))) status_is 1 '"\(.vote.state) \(.vote.reason)"' "cast outage-mode"
