@@ -120,14 +120,14 @@ no_node_is_fenced_for_a_doubtful_name() {
 	refute node_exec 1 test -e /run/told
 }
 
-# Both supplies must be off before one is switched on again.
+# Both supplies must be off before one is switched on again. A query verifies each "on".
 dual_power_supplies_are_off_off_on_on() {
 	local device='' action
 	for action in off off on on; do device="$device<device name='told' action='$action'/>"; done
 	nodes_are "" "<fence>$(method power "$device")</fence>"
 	fence_node n2
 	[ $code = 0 ]
-	[ "$(told | sed 's/ .*//' | tr '\n' ' ')" = "action=off action=off action=on action=on " ]
+	[ "$(told | sed 's/.*action=//; s/ .*//' | tr '\n' ' ')" = "off off on status on status " ]
 }
 
 second_method_after_the_first_has_failed() {
