@@ -20,6 +20,7 @@
 # name           prefix of the node names in both files; with the default, node 1 is n1
 # lun            plain, or faulty: each node has its own path, which tests can break (see lun.sh)
 # data           size in bytes of a second LUN for a file system (see lun.sh); empty for none
+# own_data       1: each node has a second LUN of that size to itself
 # expected       expected_votes in corosync.conf; "none" omits the line
 # model          quorum.device.model; "none" omits the device section
 # v, y           quorum.device.timeout and quorum.device.sync_timeout in ms
@@ -34,7 +35,7 @@ conf_defaults() {
 	CONF_token=1500 CONF_consensus='' CONF_interval='' CONF_default_times="" CONF_votes=2 CONF_votes_unset="" CONF_sector=512 CONF_transport=knet
 	CONF_tko=8 CONF_tko_up=2 CONF_upgrade_wait=2 CONF_master_wait=3 CONF_lag=0
 	CONF_expected='' CONF_model=qdisk CONF_v='' CONF_y='' CONF_quorum_extra='' CONF_provider=corosync_votequorum
-	CONF_fence=agent CONF_quorumd='' CONF_heuristics='' CONF_label=rig CONF_lun=plain CONF_name=n CONF_data=''
+	CONF_fence=agent CONF_quorumd='' CONF_heuristics='' CONF_label=rig CONF_lun=plain CONF_name=n CONF_data='' CONF_own_data=''
 	conf_set "$@"
 }
 
@@ -44,7 +45,7 @@ conf_set() {
 	for pair; do
 		case ${pair%%=*} in
 		token | consensus | interval | default_times | votes | votes_unset | sector | transport | tko | tko_up | upgrade_wait | master_wait) ;;
-		expected | model | v | y | quorum_extra | provider | fence | lag | quorumd | heuristics | label | lun | name | data) ;;
+		expected | model | v | y | quorum_extra | provider | fence | lag | quorumd | heuristics | label | lun | name | data | own_data) ;;
 		*) echo "Bail out! unknown setting $pair"; exit 99 ;;
 		esac
 		printf -v "CONF_${pair%%=*}" '%s' "${pair#*=}"

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSD-3-Clause
 /* faultlun: a simulated shared LUN with one SAN path per node, for injecting I/O faults.
  *
- *	faultlun STORE MOUNT SOCKET PATHS SECTOR LOOPS	serve, in the foreground
- *	faultlun ctl SOCKET COMMAND...			send one command, print the answer
- *	faultlun help					list the commands
+ *	faultlun STORE MOUNT SOCKET PATHS SECTOR LOOPS [SLICE]	serve, in the foreground
+ *	faultlun ctl SOCKET COMMAND...				send one command, print the answer
+ *	faultlun help						list the commands
  *
  * faultlun mounts a FUSE file system on MOUNT with one file per path, p1 to pPATHS.
  * All of them are backed by the file STORE. Each is attached to a loop device with
  * direct I/O and a sector size of SECTOR bytes. Once all devices are ready, their names
- * are written to the file LOOPS, one per line. Give the Nth device to node N, and
+ * are written to the file LOOPS, one per line. With SLICE, the nodes share nothing: each
+ * device has that many bytes of STORE to itself. Give the Nth device to node N, and
  * inject faults by sending commands to SOCKET:
  *
  *	1 hang				I/O of node 1 hangs
@@ -340,15 +341,16 @@ int main(int argc, char **argv)
 	const struct sched_param priority = { .sched_priority = 50 }; /* the sampler's priority */
 	char help[] = "help", reply[REPLY_MAX] = "";
 	pid_t parent = getppid();
+	struct loops loops;
 	int error, loops_fd;
 
 	if (argc > 3 && strcmp(argv[1], "ctl") == 0)
 		return control_send(argv[2], argv + 3);
-	if (argc == 7 && atoi(argv[4]) > 0)
+	if ((argc == 7 || argc == 8) && atoi(argv[4]) > 0)
 		lun.path_count = (unsigned)atoi(argv[4]);
 	if (lun.path_count < 1 || lun.path_count > PATHS_MAX) {
 		command_run(&lun, help, reply);
-		printf("usage: faultlun STORE MOUNT SOCKET PATHS SECTOR LOOPS\n"
+		printf("usage: faultlun STORE MOUNT SOCKET PATHS SECTOR LOOPS [SLICE]\n"
 		       "       faultlun ctl SOCKET COMMAND...\n%s",
 		       reply);
 		return argc == 2 && strcmp(argv[1], "help") == 0 ? 0 : 2;
@@ -364,8 +366,11 @@ int main(int argc, char **argv)
 	 * on a busy machine can be hundreds of ms late even though no rule delays them. Continue
 	 * without the priority if it is not permitted. */
 	(void)sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &priority);
+	loops = (struct loops){ .path_count = lun.path_count,
+				.sector_bytes = (unsigned)atoi(argv[5]),
+				.slice_bytes = argc == 8 ? strtoull(argv[7], NULL, 10) : 0 };
 	/* Fork before mounting, so that the child does not inherit the descriptor that keeps
 	 * the file system alive. */
-	loops_fd = loops_fork(argv[2], lun.path_count, (unsigned)atoi(argv[5]), argv[6]);
+	loops_fd = loops_fork(argv[2], &loops, argv[6]);
 	return loops_fd < 0 ? 1 : session_run(&lun, argv, loops_fd);
 }

@@ -106,10 +106,15 @@ void rules_clear(struct path *p, enum op op);
 
 /* ---- faultlun_loop.c ---- */
 
+struct loops {
+	unsigned path_count, sector_bytes;
+	uint64_t slice_bytes; /* the size of each path's own part of the store; 0 if all share it */
+};
+
 /* Start a child process that attaches a loop device to each path. Returns a descriptor, or -1 on
  * failure. The caller writes one byte to it once `mount` is mounted. The child then writes the
  * device names to the file `list`, one per line, and holds the devices open until the caller
  * exits. Each device is freed on its last close. */
-int loops_fork(const char *mount, unsigned path_count, unsigned sector_bytes, const char *list);
+int loops_fork(const char *mount, const struct loops *loops, const char *list);
 
 #endif

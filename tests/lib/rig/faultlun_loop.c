@@ -34,12 +34,14 @@ static int loop_node_open(int number)
 	return open(path, O_RDWR | O_CLOEXEC);
 }
 
-/* Attach a free loop device to a file. Returns its number. The descriptor stays open. */
-static int loop_attach(const char *file, unsigned sector_bytes)
+/* Attach a free loop device to the file of a path. Returns its number. The descriptor stays open. */
+static int loop_attach(const char *file, unsigned path, const struct loops *loops)
 {
 	struct loop_config config = {
-		.block_size = sector_bytes,
-		.info = { .lo_flags = LO_FLAGS_DIRECT_IO | LO_FLAGS_AUTOCLEAR },
+		.block_size = loops->sector_bytes,
+		.info = { .lo_offset = (path - 1) * loops->slice_bytes,
+			  .lo_sizelimit = loops->slice_bytes,
+			  .lo_flags = LO_FLAGS_DIRECT_IO | LO_FLAGS_AUTOCLEAR },
 	};
 	int file_fd = open(file, O_RDWR | O_CLOEXEC | O_DIRECT);
 	int control = open("/dev/loop-control", O_RDWR | O_CLOEXEC);
@@ -64,8 +66,7 @@ static int loop_attach(const char *file, unsigned sector_bytes)
 }
 
 /* Attach all devices, then write the list atomically. */
-static int loops_attach(const char *mount, unsigned path_count, unsigned sector_bytes,
-			const char *list)
+static int loops_attach(const char *mount, const struct loops *loops, const char *list)
 {
 	char new_list[4096], file[4096];
 	FILE *f;
@@ -74,11 +75,11 @@ static int loops_attach(const char *mount, unsigned path_count, unsigned sector_
 	f = fopen(new_list, "we");
 	if (!f)
 		return -1;
-	for (unsigned p = 1; p <= path_count; p++) {
+	for (unsigned p = 1; p <= loops->path_count; p++) {
 		int number;
 
 		(void)snprintf(file, sizeof(file), "%s/p%u", mount, p);
-		number = loop_attach(file, sector_bytes);
+		number = loop_attach(file, p, loops);
 		if (number < 0) {
 			fprintf(stderr, "faultlun: no loop device for %s: %m\n", file);
 			(void)fclose(f);
@@ -89,7 +90,7 @@ static int loops_attach(const char *mount, unsigned path_count, unsigned sector_
 	return fclose(f) == 0 && rename(new_list, list) == 0 ? 0 : -1;
 }
 
-int loops_fork(const char *mount, unsigned path_count, unsigned sector_bytes, const char *list)
+int loops_fork(const char *mount, const struct loops *loops, const char *list)
 {
 	int ready[2];
 	pid_t parent = getpid(), child;
@@ -105,7 +106,7 @@ int loops_fork(const char *mount, unsigned path_count, unsigned sector_bytes, co
 	}
 	(void)close(ready[1]);
 	if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent ||
-	    read(ready[0], &go, 1) != 1 || loops_attach(mount, path_count, sector_bytes, list) != 0)
+	    read(ready[0], &go, 1) != 1 || loops_attach(mount, loops, list) != 0)
 		_exit(1);
 	for (;;)
 		(void)pause();

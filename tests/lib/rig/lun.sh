@@ -16,7 +16,8 @@
 #
 # With data=BYTES, the rig has a second LUN of that size for a file system. It is always a faulty
 # LUN, appears as /dev/qdata in the nodes, and is backed by $RIG_ST/data.img. data_path breaks its
-# paths. The nodes must mount it on $RIG_DATA, the directory that mountwatch.c watches.
+# paths. The nodes must mount it on $RIG_DATA, the directory that mountwatch.c watches. With
+# own_data=1 as well, each node's /dev/qdata is a LUN of its own, and nothing is watched.
 #
 # "faultlun help" lists all modes. Inside a node, the quorum disk is available both as /dev/qlun and
 # under the name of its loop device. It is backed by the file $RIG_LUN.
@@ -43,6 +44,11 @@ lun_start() {
 	*) echo "Bail out! lun=$CONF_lun is neither plain nor faulty"; exit 99 ;;
 	esac
 	[ -n "$CONF_data" ] || return 0
+	if [ -n "$CONF_own_data" ]; then
+		truncate -s $((RIG_N * CONF_data)) "$RIG_ST/data.img"
+		lun_start_faulty data qdata "$CONF_data"
+		return
+	fi
 	dd if=/dev/zero of="$RIG_ST/data.img" bs="$CONF_data" count=1 status=none
 	lun_start_faulty data qdata
 	for n in $(seq "$RIG_N"); do echo "$RIG_DATA" > "$RIG_ST/n$n/watched"; done
@@ -62,13 +68,13 @@ lun_start_plain() {
 	for n in $(seq "$RIG_N"); do lun_assign "$n" "$RIG_LOOP" qlun; done
 }
 
-# lun_start_faulty NAME DEVICE: start a faultlun instance with its files in $RIG_ST/NAME.*. The LUN
+# lun_start_faulty NAME DEVICE [SLICE]: start a faultlun instance with its files in $RIG_ST/NAME.*. The LUN
 # appears as /dev/DEVICE in the nodes.
 lun_start_faulty() {
 	local n=0 loop at=$RIG_ST/$1
 	[ -c /dev/fuse ] || skip_all "no /dev/fuse"
 	mkdir "$at.mnt"
-	rig_spawn "$RIG_BIN/faultlun" "$at.img" "$at.mnt" "$at.sock" "$RIG_N" "$CONF_sector" "$at.loops"
+	rig_spawn "$RIG_BIN/faultlun" "$at.img" "$at.mnt" "$at.sock" "$RIG_N" "$CONF_sector" "$at.loops" "${@:3}"
 	await 30 test -e "$at.loops" || { cat "$RIG_ST/rig.out"; echo "Bail out! no faulty LUN"; exit 99; }
 	while read -r loop; do
 		n=$((n + 1))

@@ -105,7 +105,7 @@ pacemaker_configure() {
 	<nodes>" > "$RIG_ST/cib.xml"
 	for n in $(seq "$RIG_N"); do echo "<node id='$n' uname='$(node_name "$n")'/>"; done >> "$RIG_ST/cib.xml"
 	echo "</nodes><resources>$(grep -v '^<rsc_\|^<fencing-level' "$RIG_ST/resources")</resources>
-	<constraints>$(grep '^<rsc_' "$RIG_ST/resources")</constraints>
+	<constraints>$(sed -n '/^<rsc_/p' "$RIG_ST/resources")</constraints>
 	${levels:+<fencing-topology>$levels</fencing-topology>}</configuration><status/></cib>" >> "$RIG_ST/cib.xml"
 	for n in $(seq "$RIG_N"); do
 		node_exec "$n" sh -c "rm -f /var/lib/pacemaker/cib/*"
