@@ -77,6 +77,8 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 		flags |= QD_EXT_ACTIVE;
 	if (active && bits / 4 % 2)
 		flags |= QD_EXT_SERVING;
+	if (flags & QD_EXT_SERVING)
+		flags |= (uint32_t)(bits / 64 % 3); /* promoted instances */
 	if (active && bits / 8 % 4 == 0)
 		flags |= QD_EXT_TOP_PRIORITY;
 	return flags;
@@ -86,7 +88,8 @@ static uint32_t findings(const struct sim_world *w, const struct sim_node *n)
 static uint32_t answer(const struct sim_world *w, const struct sim_node *n, enum qd_probe_kind kind)
 {
 	const struct sim_pacemaker *p = &n->pacemaker;
-	const uint32_t of_pacemaker = QD_EXT_ACTIVE | QD_EXT_SERVING | QD_EXT_TOP_PRIORITY;
+	const uint32_t of_pacemaker =
+		QD_EXT_ACTIVE | QD_EXT_SERVING | QD_EXT_TOP_PRIORITY | QD_PROBE_PROMOTED;
 	const uint32_t all =
 		p->runs ? QD_EXT_ACTIVE | (p->serves ? QD_EXT_SERVING : 0u) | p->network
 			: findings(w, n);
@@ -171,13 +174,15 @@ void sim_probes_tick(struct sim_world *w, struct sim_node *n)
 /* Express the documented ranking as one number, independently of the code under test. */
 static uint32_t merit(const struct sim_world *w, uint32_t group)
 {
-	uint32_t nodes = 0, any = 0, all = UINT32_MAX;
+	uint32_t nodes = 0, promoted = 0, any = 0, all = UINT32_MAX;
+	uint32_t rank;
 	bool serves, favored;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
 		if (w->node[i].group != group)
 			continue;
 		nodes++;
+		promoted += findings(w, &w->node[i]) & QD_PROBE_PROMOTED;
 		any |= findings(w, &w->node[i]);
 		all &= findings(w, &w->node[i]);
 	}
@@ -190,9 +195,10 @@ static uint32_t merit(const struct sim_world *w, uint32_t group)
 	favored = (any & QD_EXT_TOP_PRIORITY) && (any & (QD_EXT_CAN_FENCE | QD_EXT_SERVING));
 	serves = (any & QD_EXT_SERVING) &&
 		 ((any & QD_EXT_GATEWAY_ANSWERS) || !(any & QD_EXT_CAN_FENCE));
-	return (any & QD_EXT_CAN_FENCE ? 40000u : 0) + (all & QD_EXT_NO_CARRIER ? 0 : 20000u) +
+	rank = (any & QD_EXT_CAN_FENCE ? 40000u : 0) + (all & QD_EXT_NO_CARRIER ? 0 : 20000u) +
 	       (all & QD_EXT_GATEWAY_SILENT ? 0 : 10000u) + 100 * nodes +
 	       (any & QD_EXT_ACTIVE ? 10u : 0) + (favored ? 2u : 0) + serves;
+	return 256 * rank + promoted;
 }
 
 uint32_t sim_winning_group(const struct sim_world *w, const struct sim_node *master)

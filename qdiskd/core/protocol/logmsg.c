@@ -226,6 +226,7 @@ static const char *criterion_text(uint64_t criterion)
 		[QD_BY_PACEMAKER] = "is active in Pacemaker",
 		[QD_BY_PRIORITY] = "has the highest priority in Pacemaker",
 		[QD_BY_SERVICES] = "runs the services",
+		[QD_BY_PROMOTED] = "runs more promoted instances",
 	};
 
 	return criterion < QD_CRITERIA ? texts[criterion] : "ranks higher";

@@ -230,6 +230,7 @@ static uint16_t block_flags(const struct qd_state *s, uint64_t now_ms)
 
 	return (uint16_t)((test_is_overdue(s, now_ms) ? QD_BLOCK_TEST_PENDING : 0) |
 			  (s->means.has_cib ? QD_BLOCK_POLLS : 0) |
+			  s->partition.promoted * QD_BLOCK_PROMOTED_UNIT |
 			  (uptime_s < QD_BLOCK_UPTIME ? uptime_s : QD_BLOCK_UPTIME));
 }
 

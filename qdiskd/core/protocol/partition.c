@@ -153,6 +153,7 @@ static void probes_step(struct qd_state *s, const struct qd_input *in, struct qd
 	p->lost_services |= p->separated && !s->cs.quorate && !services_outlast_quorum(s, in);
 	if (p->lost_services)
 		p->results &= ~(uint32_t)QD_EXT_SERVING;
+	p->promoted = p->results & QD_EXT_SERVING ? in->probe.results & QD_PROBE_PROMOTED : 0;
 }
 
 /* Return true if the wait in qdiskd/core/protocol/network_wait.c is available.
@@ -261,6 +262,19 @@ static uint32_t services_value(const struct qd_state *s, qd_mask running, bool c
 	return value;
 }
 
+/* Return the number of promoted instances in the partition.
+ *
+ * A reset costs a primary more than a replica. They count even if no gateway answers: a side that is known
+ * to have lost its clients has been ranked lower by then, and otherwise either may have. */
+static uint32_t promoted_count(const struct qd_state *s, qd_mask running)
+{
+	uint32_t count = qd_has(running, s->params.node_id) ? s->partition.promoted : 0;
+
+	for_each_node (id, running & peers(s))
+		count += (peer_of(s, id)->block.flags & QD_BLOCK_PROMOTED) / QD_BLOCK_PROMOTED_UNIT;
+	return count;
+}
+
 /* Return true if priority-fencing-delay favors a node of the partition. Fence devices and unpromoted
  * clones have priorities too, so the node may run no service. Its partition must then be able to
  * fence, or its victory would stop services that it cannot take over. */
@@ -299,6 +313,7 @@ static struct ranking ranking_of(const struct qd_state *s, qd_mask members)
 		[QD_BY_PACEMAKER] = nodes_with(s, running, QD_EXT_ACTIVE) != 0,
 		[QD_BY_PRIORITY] = has_top_priority(s, running, can_fence),
 		[QD_BY_SERVICES] = services_value(s, running, can_fence),
+		[QD_BY_PROMOTED] = promoted_count(s, running),
 	} };
 }
 

@@ -6,6 +6,7 @@
 #include "session.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "io/config/agent_args.h"
 #include "io/config/known_agents.h"
@@ -301,12 +302,17 @@ enum fence_outcome fence_probe_pacemaker(struct fence_session *s)
 {
 	struct pacemaker_cluster cluster;
 	const struct pacemaker_nodes *nodes = &cluster.nodes;
+	uint32_t promoted;
 
 	if (pacemaker_cluster_fetch(&s->runner, NULL, s->task.base_timeout_ms, &cluster) != 0)
 		return FENCE_UNDEFINED;
 	if (!qd_has(nodes->online & ~nodes->standby, s->task.self_id))
 		return fence_probe_result(s, 0, "this node is in standby or offline in Pacemaker");
-	if (qd_has(nodes->serving, s->task.self_id))
+	promoted = MIN(nodes->promoted[s->task.self_id - 1], QD_PROBE_PROMOTED);
+	if (promoted)
+		(void)fence_probe_result(s, QD_EXT_ACTIVE | QD_EXT_SERVING | promoted,
+					 "Pacemaker runs a promoted instance on this node");
+	else if (qd_has(nodes->serving, s->task.self_id))
 		(void)fence_probe_result(s, QD_EXT_ACTIVE | QD_EXT_SERVING,
 					 "Pacemaker runs services on this node");
 	else

@@ -36,15 +36,39 @@ static qd_mask node_bit(const xmlNode *node)
 	return id && !*end && id <= QD_NODE_MAX ? qd_bit((uint32_t)id) : 0;
 }
 
+static bool is_healthy(const xmlNode *resource)
+{
+	return xml_is(resource, "active", "true") && !xml_is(resource, "failed", "true");
+}
+
+static bool is_promoted(const xmlNode *resource)
+{
+	return xml_is(resource, "role", "Promoted") || xml_is(resource, "role", "Master");
+}
+
+/* Return the ID of the cluster node that runs a resource, or 0. One in a bundle runs on a guest node, and
+ * the other resources of its replica run on the host. */
+static uint32_t host_of(const xmlNode *resource)
+{
+	const xmlNode *top =
+		xml_is_named(resource->parent, "replica") ? resource->parent : resource;
+
+	for_each_below (node, top, "node") {
+		if (node_bit(node))
+			return qd_lowest(node_bit(node));
+	}
+	return 0;
+}
+
 static bool is_service(const xmlNode *resource)
 {
 	const char *agent = xml_get(resource, "resource_agent");
 
 	if (!agent || strncmp(agent, "stonith:", strlen("stonith:")) == 0)
 		return false;
-	if (!xml_is(resource, "active", "true") || xml_is(resource, "failed", "true"))
+	if (!is_healthy(resource))
 		return false;
-	if (xml_is(resource, "role", "Promoted") || xml_is(resource, "role", "Master"))
+	if (is_promoted(resource))
 		return true;
 	for (const xmlNode *e = resource->parent; e; e = e->parent) {
 		if (xml_is_named(e, "clone"))
@@ -85,6 +109,8 @@ static int nodes_read(const xmlNode *root, struct pacemaker_nodes *ret)
 	for_each_below (resource, resources, "resource") {
 		for_each_element (node, resource, "node")
 			ret->serving |= is_service(resource) ? node_bit(node) : 0;
+		if (is_promoted(resource) && is_healthy(resource) && host_of(resource))
+			ret->promoted[host_of(resource) - 1]++;
 	}
 	return 0;
 }

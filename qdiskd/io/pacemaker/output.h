@@ -30,6 +30,8 @@ struct pacemaker_nodes {
 	 * services. An instance of a clone counts only if it is promoted, because the other nodes
 	 * normally run instances of their own. */
 	qd_mask serving;
+	/* At [ID - 1]: how many promoted instances the node runs, including those in its bundles. */
+	uint32_t promoted[QD_NODE_MAX];
 };
 
 /** What a running Pacemaker would do about a failure. Each mask holds corosync node IDs. */

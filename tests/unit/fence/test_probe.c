@@ -92,20 +92,22 @@ static void pacemaker_setup(void)
 
 /* ---- Pacemaker ---- */
 
-/* Probe node 1 while crm_mon shows it with these attributes, and runs a service on node `server`. */
+/* Probe node 1 while crm_mon shows it with these attributes, and runs a service on node `server`. That is
+ * promoted if the expected `flags` say so. */
 static void pacemaker_probe(const char *attributes, unsigned server, unsigned flags,
 			    const char *finding)
 {
+	const char *role = flags & QD_PROBE_PROMOTED ? "Promoted" : "Started";
 	char text[1024];
 
 	(void)snprintf(text, sizeof(text),
 		       "#!/bin/sh\necho '<pacemaker-result><summary><cluster_options/></summary>"
 		       "<nodes><node name=\"n1\" id=\"1\" %s/>"
 		       "<node name=\"n2\" id=\"2\" online=\"true\"/></nodes><resources>"
-		       "<resource id=\"r\" resource_agent=\"ocf:heartbeat:Dummy\" role=\"Started\" "
+		       "<resource id=\"r\" resource_agent=\"ocf:heartbeat:Dummy\" role=\"%s\" "
 		       "active=\"true\" managed=\"true\"><node name=\"n%u\" id=\"%u\"/></resource>"
 		       "</resources></pacemaker-result>'\n",
-		       attributes, server, server);
+		       attributes, role, server, server);
 	file("crm_mon", 0755, text);
 	plan(&config, 1, "-");
 	is(fence_probe_pacemaker(session_for(1)), FENCE_SUCCEEDED);
@@ -116,6 +118,9 @@ static void pacemaker_probe(const char *attributes, unsigned server, unsigned fl
 CASE(node_with_a_service_is_serving, pacemaker_setup,
      pacemaker_probe("online=\"true\"", 1, QD_EXT_ACTIVE | QD_EXT_SERVING,
 		     "Pacemaker runs services on this node"))
+CASE(node_reports_its_promoted_instances, pacemaker_setup,
+     pacemaker_probe("online=\"true\"", 1, QD_EXT_ACTIVE | QD_EXT_SERVING | 1,
+		     "Pacemaker runs a promoted instance on this node"))
 CASE(node_without_a_service_is_only_active, pacemaker_setup,
      pacemaker_probe("online=\"true\"", 2, QD_EXT_ACTIVE, "Pacemaker runs no service on this node"))
 CASE(node_in_standby_is_not_active, pacemaker_setup,

@@ -174,6 +174,26 @@ TEST(fence_devices_and_unpromoted_clone_instances_are_not_services)
 	   0);
 }
 
+TEST(promoted_instances_are_counted_for_each_node)
+{
+	const struct pacemaker_nodes nodes = nodes_of(CLUSTER(
+		"", "<clone>" RUNS("ocf:linbit:drbd", "Promoted", "1")
+			    RUNS("ocf:linbit:drbd", "Unpromoted", "2") "</clone><clone>" RUNS(
+				    "ocf:heartbeat:mysql", "Master", "1") "</clone>"));
+
+	is(nodes.promoted[0], 2);
+	is(nodes.promoted[1], 0);
+}
+
+TEST(promoted_instance_in_a_bundle_counts_for_its_host)
+{
+	const struct pacemaker_nodes nodes = nodes_of(CLUSTER(
+		"", "<bundle><replica>" RUNS("ocf:heartbeat:redis", "Promoted", "redis-0")
+			    RUNS("ocf:heartbeat:podman", "Started", "2") "</replica></bundle>"));
+
+	is(nodes.promoted[1], 1);
+}
+
 #define OPTIONS(attributes)                                       \
 	"<pacemaker-result><summary><cluster_options " attributes \
 	"/></summary><nodes/></pacemaker-result>"

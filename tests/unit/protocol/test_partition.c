@@ -31,11 +31,15 @@ static void traffic_stalls(void)
 
 static void finds(uint32_t id, uint32_t results)
 {
-	if (id == m.s.params.node_id)
+	const uint32_t promoted = results & QD_PROBE_PROMOTED;
+
+	if (id == m.s.params.node_id) {
 		m.in.probe = (struct qd_probe){ .id = m.s.partition.probe_id, .results = results };
-	else
-		peer(id)->ext.flags =
-			(peer(id)->ext.flags & ~(uint32_t)QD_EXT_PROBE_RESULTS) | results;
+		return;
+	}
+	peer(id)->ext.flags =
+		(peer(id)->ext.flags & ~(uint32_t)QD_EXT_PROBE_RESULTS) | (results & ~promoted);
+	peer(id)->flags = (uint16_t)(promoted * QD_BLOCK_PROMOTED_UNIT);
 }
 
 /* This node's corosync forms a membership of `members`. The other nodes still show the old one. */
@@ -52,6 +56,7 @@ static void separates(qd_mask members)
 static uint32_t winner_of_pair(uint32_t master_finds, uint32_t follower_finds)
 {
 	master_of_pair();
+	m.in.fencing.means.joined = true; /* and ignores quorum, so that its services stay */
 	traffic_stalls();
 	finds(1, master_finds);
 	finds(2, follower_finds);
@@ -214,6 +219,59 @@ TEST(services_decide_only_if_the_gateway_answers_or_if_they_cannot_move)
 	is(winner_of_pair(ACTIVE, SERVING), 2);
 }
 
+/* The results of a node with this many promoted instances. */
+#define PROMOTED(count) (FENCES | SERVING | (count))
+
+TEST(more_promoted_instances_win_a_tie)
+{
+	is(winner_of_pair(PROMOTED(0) | KEEP, PROMOTED(1) | KEEP), 2);
+	is(m.logmsg[QD_LOGMSG_BETTER_PARTITION].a, QD_BY_PROMOTED);
+	is(winner_of_pair(PROMOTED(1) | KEEP, PROMOTED(2) | KEEP), 2);
+	is(winner_of_pair(PROMOTED(2) | KEEP, PROMOTED(1) | KEEP), 1);
+	is(winner_of_pair(PROMOTED(1) | KEEP, PROMOTED(1) | KEEP), 1);
+}
+
+TEST(promoted_instance_wins_where_no_gateway_answers)
+{
+	const uint32_t silent = QD_EXT_GATEWAY_SILENT;
+
+	is(winner_of_pair(FENCES | ACTIVE, PROMOTED(1)), 2);
+	is(winner_of_pair(PROMOTED(0) | silent, PROMOTED(1) | silent), 2);
+}
+
+TEST(promoted_instance_yields_to_the_network_and_to_priorities)
+{
+	is(winner_of_pair(PROMOTED(1) | QD_EXT_GATEWAY_SILENT, FENCES | ACTIVE | KEEP), 2);
+	is(winner_of_pair(PROMOTED(1), PROMOTED(0) | KEEP), 2);
+	is(winner_of_pair(PROMOTED(1) | KEEP, PROMOTED(0) | KEEP | QD_EXT_TOP_PRIORITY), 2);
+	is(winner_of_pair(SERVING | 1, FENCES | ACTIVE), 2);
+}
+
+TEST(promoted_instances_of_a_partition_are_added_up)
+{
+	master_of(4);
+	m.in.fencing.means.joined = true;
+	traffic_stalls();
+	finds(1, PROMOTED(0));
+	finds(2, PROMOTED(3));
+	finds(3, PROMOTED(2));
+	finds(4, PROMOTED(2));
+	separates(qd_bit(1) | qd_bit(2));
+	is(written()->ext.successor, 3);
+}
+
+TEST(block_shows_the_promoted_instances_only_while_the_traffic_stalls, master_of_pair)
+{
+	traffic_stalls();
+	finds(1, PROMOTED(QD_PROBE_PROMOTED));
+	cycle();
+	is(written()->flags & QD_BLOCK_PROMOTED, QD_BLOCK_PROMOTED);
+	is(written()->ext.flags & QD_EXT_PROBE_RESULTS, FENCES | SERVING);
+	m.in.cs.test_sent_ms = 0;
+	cycles(20);
+	is(written()->flags & QD_BLOCK_PROMOTED, 0);
+}
+
 /* Return the winner in a pair of Proxmox VE nodes with these guests. Neither needs a fence device. */
 static uint32_t winner_by_guests(enum qd_guests master_runs, enum qd_guests follower_runs,
 				 uint32_t follower_finds)
@@ -247,7 +305,8 @@ TEST(working_network_outranks_the_guests)
 TEST(heuristics_outrank_everything, master_of_pair)
 {
 	traffic_stalls();
-	finds(2, FENCES | SERVING | KEEP | QD_EXT_SCORE_LOW);
+	finds(2, FENCES | SERVING | KEEP);
+	peer(2)->ext.flags |= QD_EXT_SCORE_LOW;
 	separates(qd_bit(1));
 	is(m.s.role, QD_STATE_MASTER);
 }
