@@ -211,6 +211,9 @@ struct qd_fence_order {
 	bool answers_early; /* a vote waits for the result, so QD_FENCE_TASK_ANSWERED is wanted */
 	/* Pacemaker does not want the node fenced, so the task must not switch it on if it finds it off. */
 	bool keeps_off;
+	/* A request should only turn the node off, and leave it to the scheduler to fence it after the vote.
+	 * Pacemaker then has no operation, and announces no result. */
+	bool unannounced;
 };
 
 /** How far the fencing of a node's current incarnation is, or why fence_qdisk may not begin one. */

@@ -152,23 +152,33 @@ static enum fence_outcome absence_outcome(struct fence_session *s, int code)
 	return stopped && access(s->task.cib_path, F_OK) == 0 ? FENCE_FAILED : FENCE_UNDEFINED;
 }
 
-enum fence_outcome fence_pacemaker_request(struct fence_session *s)
+/* Return FENCE_UNDEFINED if an operation must be requested instead. */
+static enum fence_outcome unannounced_request(struct fence_session *s)
 {
-	const struct cib_device *halved;
+	const uint64_t began_ms = clock_now_ms();
+	enum fence_outcome outcome = fence_unannounced_off(s, device_timeout_ms(s));
+	const uint64_t off_ms = clock_now_ms() - began_ms;
+
+	if (outcome == FENCE_FAILED)
+		result_log(s, "error from agent");
+	if (outcome != FENCE_SUCCEEDED)
+		return outcome;
+	outcome = fence_pacemaker_accept(s);
+	if (s->task.leave_off)
+		return outcome;
+	fence_answer_send(s, outcome);
+	if (outcome == FENCE_FAILED || fence_unannounced_stays_off(s))
+		power_on(s, outcome, off_ms);
+	return outcome;
+}
+
+static enum fence_outcome operation_request(struct fence_session *s)
+{
+	const struct cib_device *halved = device_with_halves(s);
 	enum fence_outcome outcome;
 	struct runner_job job;
 	int code;
 
-	/* The protocol starts no such operation, unless this node has fence methods to try first. */
-	if (lacks_needed_quorum(s)) {
-		fence_log(s, FENCE_MSG_REASON,
-			  "fence %s: Pacemaker is not asked, because it may use sbd or a watchdog, "
-			  "and this node has no quorum",
-			  s->task.name);
-		return FENCE_FAILED;
-	}
-	fence_keep_off_check(s, FENCE_IN_CIB);
-	halved = device_with_halves(s);
 	if (halved) {
 		/* From here on, the daemon must let this process run to its end. */
 		fence_signals_defer();
@@ -187,6 +197,23 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s)
 	if (halved)
 		power_on(s, outcome, clock_now_ms() - job.start_ms);
 	return outcome;
+}
+
+enum fence_outcome fence_pacemaker_request(struct fence_session *s)
+{
+	enum fence_outcome outcome;
+
+	/* The protocol starts no such operation, unless this node has fence methods to try first. */
+	if (lacks_needed_quorum(s)) {
+		fence_log(s, FENCE_MSG_REASON,
+			  "fence %s: Pacemaker is not asked, because it may use sbd or a watchdog, "
+			  "and this node has no quorum",
+			  s->task.name);
+		return FENCE_FAILED;
+	}
+	fence_keep_off_check(s, FENCE_IN_CIB);
+	outcome = s->task.unannounced ? unannounced_request(s) : FENCE_UNDEFINED;
+	return outcome == FENCE_UNDEFINED ? operation_request(s) : outcome;
 }
 
 enum fence_outcome fence_pacemaker_confirm(struct fence_session *s)

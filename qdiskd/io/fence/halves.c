@@ -36,13 +36,13 @@ bool fence_agent_awaits_power(struct fence_session *s, enum fence_source source,
 
 /* The reboot of that library consists of "off" and "on", unless the method is "cycle". Other agents may
  * do more, or may be unable to turn on what they have turned off. */
-bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, const char *agent)
+bool fence_agent_reboots_by_off(struct fence_session *s, enum fence_source source,
+				const char *agent)
 {
 	const struct clusterconf_parameter *method;
 	const struct clusterconf_agent *metadata;
 
-	if (!s->task.answers_early || s->task.leave_off ||
-	    fence_agent_effect(s, source, agent, "") != FENCE_EFFECT_POWER)
+	if (fence_agent_effect(s, source, agent, "") != FENCE_EFFECT_POWER)
 		return false;
 	metadata = fence_agent_metadata(s, source, agent);
 	method = parameter_find(metadata, "method");
@@ -52,9 +52,15 @@ bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, c
 	       !(method && strcmp(method->value, "cycle") == 0);
 }
 
+bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, const char *agent)
+{
+	return s->task.answers_early && !s->task.leave_off &&
+	       fence_agent_reboots_by_off(s, source, agent);
+}
+
 /* ---- The second half ---- */
 
-static void answer_send(const struct fence_session *s, enum fence_outcome outcome)
+void fence_answer_send(const struct fence_session *s, enum fence_outcome outcome)
 {
 	if (outcome != FENCE_FAILED)
 		fence_log(s, FENCE_MSG_OUTCOME, "%d", outcome);
@@ -108,7 +114,7 @@ bool fence_second_half(struct fence_session *s, enum fence_outcome outcome,
 	uint64_t fenced, first_ms;
 
 	if (s->task.answers_early)
-		answer_send(s, outcome);
+		fence_answer_send(s, outcome);
 	fenced = running_incarnation(s);
 	first_ms = clock_now_ms();
 	if (turn_on(s, arg))
@@ -116,6 +122,6 @@ bool fence_second_half(struct fence_session *s, enum fence_outcome outcome,
 	if (!s->heartbeat)
 		return false;
 	if (!s->task.answers_early)
-		answer_send(s, outcome);
+		fence_answer_send(s, outcome);
 	return attempt_repeat(s, fenced, first_ms, turn_on, arg);
 }

@@ -130,6 +130,7 @@ static void job_begin(struct fence_job *job, uint64_t now_ms)
 	task.has_quorum = job->order.has_quorum;
 	task.answers_early = job->order.answers_early;
 	task.keeps_off = job->order.keeps_off;
+	task.unannounced = job->order.unannounced;
 	job->state = FENCE_RUNNING;
 	rc = fence_helper_start(&job->helper, f->runner, names[job->order.task], &task, now_ms);
 	if (rc == 0)

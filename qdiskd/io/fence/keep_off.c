@@ -99,7 +99,7 @@ static bool level_is_off(struct fence_session *s, const struct cib *cib, const c
 }
 
 /* Without levels, each device is a level of its own. */
-static bool pacemaker_reports_off(struct fence_session *s)
+bool fence_pacemaker_reports_off(struct fence_session *s)
 {
 	const struct cib *cib = fence_session_cib(s);
 	const struct cib_node *node = fence_session_cib_node(s);
@@ -122,7 +122,8 @@ void fence_keep_off_check(struct fence_session *s, enum fence_source source)
 {
 	if (!s->task.keeps_off)
 		return;
-	s->found_off = source == FENCE_IN_CONF ? methods_report_off(s) : pacemaker_reports_off(s);
+	s->found_off =
+		source == FENCE_IN_CONF ? methods_report_off(s) : fence_pacemaker_reports_off(s);
 	if (!s->found_off)
 		return;
 	s->task.leave_off = true;

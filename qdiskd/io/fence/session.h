@@ -8,6 +8,7 @@
  *	keep_off.c	find out whether somebody has switched off a node that is to stay off
  *	device_test.c	test those devices, and record the ones that cannot be trusted
  *	by_pacemaker.c	have Pacemaker fence a node with its devices in the CIB
+ *	unannounced.c	turn a node off with those devices, and leave its fencing to the scheduler
  *	pacemaker_devices.c
  *			have Pacemaker test those devices
  *	power_state.c	find out whether a node's machine is off
@@ -174,12 +175,20 @@ enum fence_status fence_agent_status(struct fence_session *s, const char *agent,
 
 /* ---- halves.c ---- */
 
-/** Return true if the task wants an early answer, and the agent reboots by "off" and "on" unless it is
- * configured otherwise. The caller may then send those two actions itself. */
+/** Return true if the agent cuts the power, and reboots by "off" and "on" unless it is configured
+ * otherwise. */
+bool fence_agent_reboots_by_off(struct fence_session *s, enum fence_source source,
+				const char *agent);
+
+/** Return true if the task wants an early answer, and the agent reboots like that. The caller may then send
+ * those two actions itself. */
 bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, const char *agent);
 
 /** Return true if the agent succeeds with "on" only after its device has reported that state. */
 bool fence_agent_awaits_power(struct fence_session *s, enum fence_source source, const char *agent);
+
+/** Send a success as FENCE_MSG_OUTCOME, before the task has ended. FENCE_FAILED is not sent. */
+void fence_answer_send(const struct fence_session *s, enum fence_outcome outcome);
 
 /** One attempt to turn on the devices that are still off. Return true if none is left. */
 typedef bool (*fence_turn_on_fn)(struct fence_session *s, void *arg);
@@ -200,6 +209,9 @@ bool fence_second_half(struct fence_session *s, enum fence_outcome outcome,
 /** If the task has `keeps_off`, ask the node's devices in `source` for their status. If they report it as
  * off, set `found_off` and task.leave_off. */
 void fence_keep_off_check(struct fence_session *s, enum fence_source source);
+
+/** Return true if all power devices of one of Pacemaker's levels report the task's node as off. */
+bool fence_pacemaker_reports_off(struct fence_session *s);
 
 /* ---- methods.c ---- */
 
@@ -294,6 +306,21 @@ enum fence_outcome fence_pacemaker_request(struct fence_session *s);
  */
 enum fence_outcome fence_pacemaker_confirm(struct fence_session *s);
 
+/* ---- unannounced.c ---- */
+
+/**
+ * Turn the task's node off with Pacemaker's devices, level by level, so that it stays unclean in Pacemaker.
+ *
+ * @param timeout_ms  for each device
+ * @return FENCE_SUCCEEDED; FENCE_FAILED; FENCE_UNDEFINED if an ordinary request is needed, because a device
+ *         does more than switch the power, or because the fencer has other ways to use it
+ */
+enum fence_outcome fence_unannounced_off(struct fence_session *s, uint64_t timeout_ms);
+
+/** Wait up to task.base_timeout_ms for the scheduler to fence that node. Return true if the node is still
+ * off then, so that the caller must turn it on. */
+bool fence_unannounced_stays_off(struct fence_session *s);
+
 /* ---- pacemaker_devices.c ---- */
 
 /**
@@ -372,8 +399,8 @@ enum fence_outcome fence_probe_race(struct fence_session *s);
  */
 enum fence_outcome fence_probe_network(struct fence_session *s);
 
-/** Check whether this node is active in Pacemaker, whether it runs services, and whether
- * priority-fencing-delay favors it. */
+/** Check whether this node is active in Pacemaker, whether it runs services, how many of them are
+ * promoted, and whether priority-fencing-delay favors it. */
 enum fence_outcome fence_probe_pacemaker(struct fence_session *s);
 
 /* ---- power.c ---- */

@@ -100,6 +100,8 @@ static char *task_describe(const struct fence_task *task)
 		(void)fputs("answers-early\n", out);
 	if (task->keeps_off)
 		(void)fputs("keeps-off\n", out);
+	if (task->unannounced)
+		(void)fputs("unannounced\n", out);
 	if (task->ends_with_caller)
 		(void)fputs("ends-with-caller\n", out);
 	if (task->proof)
@@ -189,6 +191,8 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 		task->answers_early = true;
 	else if (strcmp(key, "keeps-off") == 0)
 		task->keeps_off = true;
+	else if (strcmp(key, "unannounced") == 0)
+		task->unannounced = true;
 	else if (strcmp(key, "ends-with-caller") == 0)
 		task->ends_with_caller = true;
 	else if (strcmp(key, "timeout") == 0)

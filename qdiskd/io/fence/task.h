@@ -146,6 +146,7 @@ struct fence_task {
 	bool has_quorum;       /* see qd_fences_with_quorum() */
 	bool answers_early;    /* see struct qd_fence_order */
 	bool keeps_off;	       /* likewise */
+	bool unannounced;      /* likewise */
 	bool ends_with_caller; /* the caller's end kills an agent, unless that turns a device on */
 	uint32_t base_timeout_ms;  /* FENCE_BASE_TIMEOUT_MS; shorter in tests */
 	const char *cib_path;	   /* CIB_FILE; another file in tests */

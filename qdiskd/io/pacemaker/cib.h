@@ -71,6 +71,9 @@ struct cib_device {
 	uint32_t status_timeout_ms; /* pcmk_status_timeout, at most QD_MS_MAX; 0 if it is not set */
 };
 
+/** The highest index that Pacemaker accepts for a fencing level. */
+#define CIB_LEVEL_INDEX_MAX 9u
+
 /** A fencing level, which succeeds if all of its devices do. */
 struct cib_level {
 	qd_mask targets; /* the nodes for which Pacemaker may use this level */

@@ -20,6 +20,10 @@
  * "stonith_admin --query" cannot do this. The fencer runs a device's monitor only on the node where
  * the resource is started. If the monitor is refused or fails, the tool tries the action "list",
  * which agents such as fence_ipmilan answer with success without contacting the device.
+ *
+ *	qdisk-fencer-client off DEVICE NODE SECONDS
+ *
+ * Have the fencer turn a node off with one of its devices; see fencer_off.c.
  */
 #include "fencer_client.h"
 
@@ -347,17 +351,20 @@ int main(int argc, char **argv)
 	const long self_id =
 		argc == 3 && strcmp(argv[1], "listen") == 0 ? strtol(argv[2], NULL, 10) : 0;
 	const bool listens = self_id >= 1 && self_id <= (long)QD_NODE_MAX;
-	const long timeout_s =
-		argc == 5 && strcmp(argv[1], "query") == 0 ? strtol(argv[4], NULL, 10) : 0;
+	const bool turns_off = argc == 5 && strcmp(argv[1], "off") == 0;
+	const bool queries = argc == 5 && strcmp(argv[1], "query") == 0;
+	const long timeout_s = turns_off || queries ? strtol(argv[4], NULL, 10) : 0;
 	stonith_t *fencer;
 	int status;
 
 	if (!listens && (timeout_s < 1 || timeout_s > (long)(QD_MS_MAX / 1000))) {
-		(void)fputs("usage: " FENCER_CLIENT " listen ID | query DEVICE NODE SECONDS\n"
+		(void)fputs("usage: " FENCER_CLIENT " listen ID | query|off DEVICE NODE SECONDS\n"
 			    "This program is run by qdiskd and qdisk-tool.\n",
 			    stderr);
 		return USAGE;
 	}
+	if (turns_off)
+		return fencer_off(argv[2], argv[3], (int)timeout_s);
 	listener.self_id = (uint32_t)self_id;
 	fencer = stonith_api_new();
 	if (!fencer)

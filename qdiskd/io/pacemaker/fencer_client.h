@@ -23,4 +23,13 @@ enum listener_report {
 /** After its first LISTENER_VIEW, this signal makes the listener ask the fencer for another one. */
 #define LISTENER_ASK_SIGNAL SIGUSR1
 
+/**
+ * Carry out "qdisk-fencer-client off": have the local fencer turn a node off with one device. Blocks.
+ *
+ * @param device, node  the ID of the resource, and Pacemaker's name of the node
+ * @param timeout_s     how long the fencer lets the agent run
+ * @return the program's exit status; see pacemaker_device_off()
+ */
+int fencer_off(const char *device, const char *node, int timeout_s);
+
 #endif

@@ -160,15 +160,28 @@ int pacemaker_devices_list(struct runner *r, const char *node, uint64_t timeout_
 	return code;
 }
 
-void pacemaker_query_start(struct runner *r, const char *device, const char *node,
-			   uint64_t timeout_ms, struct runner_job *job)
+static void device_action_start(struct runner *r, const char *action, const char *device,
+				const char *node, uint64_t timeout_ms, struct runner_job *job)
 {
 	char seconds[SECONDS_LEN];
-	const struct runner_command what = { .args = { "query", device, node,
+	const struct runner_command what = { .args = { action, device, node,
 						       seconds_text("", timeout_ms, seconds) } };
 
 	*job = (struct runner_job){ .output = NULL };
 	helper_start(r, job, FENCER_CLIENT, what);
+}
+
+void pacemaker_query_start(struct runner *r, const char *device, const char *node,
+			   uint64_t timeout_ms, struct runner_job *job)
+{
+	device_action_start(r, "query", device, node, timeout_ms, job);
+}
+
+int pacemaker_device_off(struct runner *r, const char *device, const char *node,
+			 uint64_t timeout_ms, uint64_t limit_ms, struct runner_job *job)
+{
+	device_action_start(r, "off", device, node, timeout_ms, job);
+	return runner_job_finish(r, job, limit_ms);
 }
 
 int pacemaker_top_priority(struct runner *r, uint32_t node_id, uint64_t limit_ms)

@@ -18,12 +18,13 @@
 /** The tool that sends requests to the fencer, for messages. */
 #define PACEMAKER_FENCE_TOOL "stonith_admin"
 
-/** Exit statuses. The first three come only from qdisk-fencer-client. */
+/** Exit statuses. The first four come only from qdisk-fencer-client. */
 enum {
 	PACEMAKER_AGENT_FAILED = 1, /* a Pacemaker before 2.1.3 also reports "off" this way */
 	PACEMAKER_REPORTED_OFF = 3,
 	PACEMAKER_TIMED_OUT = 124,
-	PACEMAKER_BUSY = 75, /* it may be running, but accepts no connection */
+	PACEMAKER_REFUSED = 69, /* the fencer has not run the device */
+	PACEMAKER_BUSY = 75,	/* it may be running, but accepts no connection */
 	/* No tool of Pacemaker has this status. Their own, 102, can also mean a full backlog. */
 	PACEMAKER_NOT_RUNNING = 121,
 	PACEMAKER_NOT_INSTALLED = 127,
@@ -52,6 +53,16 @@ int pacemaker_fence(struct runner *r, const char *node, bool leave_off, uint64_t
 /** Have the fencer turn a node on. The parameters and the result are as for pacemaker_fence(). */
 int pacemaker_power_on(struct runner *r, const char *node, uint64_t timeout_ms, uint64_t limit_ms,
 		       struct runner_job *job);
+
+/**
+ * Have the local fencer turn a node off with one device, and wait for the result. That is no operation: it
+ * has no entry in the history, and Pacemaker's controller does not learn of it.
+ *
+ * @param device  the ID of its resource; the other parameters are as for pacemaker_fence()
+ * @return 0; PACEMAKER_REFUSED if no agent was run; any other value after a failure
+ */
+int pacemaker_device_off(struct runner *r, const char *device, const char *node,
+			 uint64_t timeout_ms, uint64_t limit_ms, struct runner_job *job);
 
 /** Update a transient attribute of this node, so that the DC runs its scheduler at once. */
 int pacemaker_wake(struct runner *r, uint64_t limit_ms);

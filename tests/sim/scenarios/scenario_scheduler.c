@@ -8,6 +8,9 @@
 /* With cluster.conf, the token timeout is 10 s. */
 #define TAKEOVER_MS 45000u
 
+/* The second round of a pair's race has begun by then. */
+#define RACE_MS 60000u
+
 /* The clusters: 2 to 4 nodes, after add-disk or with cluster.conf, under freeze or stop. */
 #define CLUSTERS 12u
 
@@ -96,6 +99,19 @@ SCENARIO(scheduler_fences_a_node_whose_corosync_has_crashed)
 SCENARIO(scheduler_fences_a_node_that_hangs)
 {
 	scheduler_fences_after(w, sim_freeze);
+}
+
+/* The survivor of a pair gets no vote until its peer is off, so it must use the device itself. */
+SCENARIO(scheduler_fences_a_node_that_is_lost_together_with_the_disk)
+{
+	for (uint32_t i = 0; i < 4 && !w->check.failed; i++) {
+		struct sim_node *lost = cluster_start(w, setup_of(0, /* notifies */ true), i % 2);
+
+		w->node[0].error_per_mille = w->node[1].error_per_mille = 1000;
+		(i / 2 ? sim_freeze : power_fails)(w, lost);
+		sim_stage_wait(w, RACE_MS);
+		expect_takeover(w, lost);
+	}
 }
 
 /* A loss of quorum would abort the transition that notifies the clones. */
