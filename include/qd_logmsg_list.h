@@ -174,6 +174,9 @@ LOGMSG(FENCE_TERMINATE, NOTICE, NULL,
        "fence %N: asking Pacemaker's scheduler, with the node attribute terminate")
 LOGMSG(FENCE_DC, NOTICE, NULL,
        "fence %N: it is Pacemaker's DC, so its corosync is stopped, and the next DC fences it")
+LOGMSG(FENCE_BLOCKED, NOTICE, NULL,
+       "fence %N: Pacemaker has not begun, perhaps because an action hangs there, so the node's "
+       "corosync is stopped")
 LOGMSG(FENCE_BY_NOTICE, WARNING, NULL,
        "fence %N: its fence device has reported a false success before, so the node is told to "
        "reset itself")

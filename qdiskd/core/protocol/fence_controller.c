@@ -70,16 +70,17 @@ static bool dc_must_leave(const struct qd_state *s, uint32_t id)
 	return s->means.dc == id && !s->fence_first.plain && !s->means.manages_nothing;
 }
 
-/* While corosync's traffic stands still, the DC may be leaving anyway, and a kill could reach it after its
- * boot. */
-static void dc_remove(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
+/* While corosync's traffic stands still, the member may be leaving anyway, and a kill could reach it after
+ * its boot. */
+static void member_remove(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_fence_attempt *attempt = &peer_mut(s, id)->op.attempt;
 
 	if (attempt->has_killed || qd_traffic_stalled(s, now_ms))
 		return;
 	attempt->has_killed = true;
-	logmsg_add(out, QD_LOGMSG_FENCE_DC, id, 0, 0);
+	logmsg_add(out, attempt->terminates ? QD_LOGMSG_FENCE_BLOCKED : QD_LOGMSG_FENCE_DC, id, 0,
+		   0);
 	action_add(out, QD_ACT_KILL_PEER_COROSYNC)->node = id;
 }
 
@@ -90,11 +91,17 @@ void member_hand_over(struct qd_state *s, uint32_t id, uint64_t now_ms, struct q
 
 	if (!attempt->handed_over_ms)
 		attempt->handed_over_ms = now_ms;
-	if (attempt->terminates)
+
+	/* The scheduler runs only when the pending actions have ended, and a start on a node without storage
+	 * lasts until its timeout. The loss of the node ends them at once. */
+	if (attempt->terminates) {
+		if (now_ms >= attempt->handed_over_ms + leaving_ms && !s->means.manages_nothing)
+			member_remove(s, id, now_ms, out);
 		return;
+	}
 	if ((attempt->has_killed || dc_must_leave(s, id)) &&
 	    now_ms < attempt->handed_over_ms + leaving_ms) {
-		dc_remove(s, id, now_ms, out);
+		member_remove(s, id, now_ms, out);
 		return;
 	}
 	attempt->terminates = true;

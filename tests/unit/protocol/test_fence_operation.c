@@ -176,8 +176,14 @@ CASE(no_request_replaces_the_attribute_when_quorum_is_lost, scheduler_is_asked,
 CASE(dc_that_survives_the_kill_gets_the_attribute, with_controller, means.dc = 3,
      m.s.params.allow_kill = false, dies(), cycles(10 * SECOND), is(m.kills, 1),
      is(qd_nodes_to_terminate(&m.s), 0), cycles(4 * SECOND), is(qd_nodes_to_terminate(&m.s), N3))
+CASE(member_is_removed_if_the_scheduler_does_not_begin, with_controller,
+     m.s.params.allow_kill = false, dies(), cycles(10 * SECOND), is(m.kills, 0), cycles(4 * SECOND),
+     is(m.kills, 1), is(qd_nodes_to_terminate(&m.s), N3), cycles(30 * SECOND), is(m.kills, 1))
+CASE(member_is_not_removed_while_pacemaker_fences_it, with_controller,
+     m.s.params.allow_kill = false, dies(), pacemaker_is_fencing(), cycles(5 * SECOND),
+     is(m.kills, 0))
 CASE(dc_that_nobody_would_fence_is_not_killed, with_controller, means.dc = 3,
-     means.manages_nothing = true, m.s.params.allow_kill = false, dies(), cycles(SECOND),
+     means.manages_nothing = true, m.s.params.allow_kill = false, dies(), cycles(30 * SECOND),
      is(m.kills, 0))
 CASE(methods_do_not_switch_an_unmanaged_node_on, with_controller, means.no_methods = 0,
      means.manages_nothing = true, peer(3)->ext.flags |= QD_EXT_PACEMAKER, cycle(), dies(),
