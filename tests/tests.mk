@@ -253,14 +253,22 @@ check-release:
 # Check that a service survives all planned work and every fault that it survives without a quorum
 # disk. See planned.sh and service.sh in tests/integration/service/.
 service_run = $(as_root) RIG_BUILD=$(CURDIR)/$B SERVICE_RESULTS=$(CURDIR)/$B/service \
-	tests/integration/service/$1 $2
+	SERVICE_CONTROLS=$(CURDIR)/$B/controls tests/integration/service/$1 $2
 service_all = $(if $(CASES)$(WORK),,all)
-.PHONY: service
+.PHONY: service rig-helpers
+rig-helpers: $(rig_programs:%=$T/rig/%)
 service:
-	$(Q)tests/lib/tools/packages.sh --all
-	$(Q)$(build) all $(helpers)
+	$(Q)tests/lib/tools/packages.sh --service
+	$(Q)$(build) all rig-helpers
 	$(Q)$(if $(WORK)$(service_all),$(call service_run,planned.sh,$(WORK)$(service_all)))
 	$(Q)$(if $(CASES)$(service_all),$(call service_run,service.sh,$(CASES)$(service_all)))
+	$(Q)$(if $(service_all),$(call service_run,service.sh,workloads))
+
+# Run each workload's power cut and cable with Debian 13's Pacemaker, agents and databases.
+.PHONY: service-debian13
+service-debian13:
+	$(Q)tests/lib/tools/packages.sh --machines
+	$(Q)$(as_root) RELEASE=trixie tests/system/machines/workloads.sh $(CASES)
 
 # Run all scenarios that need a real kernel, in virtual machines. They check that a node self-fences
 # or is reset whatever hangs, and how it handles storage failures. The machine of vm.sh tolerates any

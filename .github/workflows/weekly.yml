@@ -37,6 +37,8 @@ jobs:
           - service SERVICE_KINDS=conf WORK=all
           - service SERVICE_KINDS=classic CASES=all
           - service SERVICE_KINDS=classic WORK=all
+          - service CASES=workloads
+          - service-debian13
           - soak SOAK=rounds ROUNDS=1
           - soak SOAK=everyday
           - soak SOAK=model

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: BSD-3-Clause
 # clusters.inc: the kinds of cluster that the service tests compare. Each has Pacemaker, a web
-# server with its own address, and a client that fetches the page 20 times a second.
+# server with its own address, and a client that fetches the page 20 times a second. database.inc replaces
+# these two with a database and a client that writes.
 #
 #	none          no quorum disk: two_node with a fence delay that favors n1, or a plain majority.
 #	              All timings are the defaults.
@@ -41,6 +42,13 @@ web_service() {
 	prefers web "$1"
 }
 
+# What database.inc redefines. The service is either in the first CIB, or is created once Pacemaker runs.
+service_resources() { web_service "$1"; }	# SERVICE_NODE
+service_create() { :; }				# SERVICE_NODE
+service_health_rule() { health_rule web; }
+client_start() { rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"; }
+SERVICE_SETTINGS=() # for rig_start
+
 # programs_install NODE: install our programs on a node that has no configuration for them.
 programs_install() {
 	node_exec "$1" rm /etc/cluster/cluster.conf
@@ -61,7 +69,7 @@ program_wrap() {
 nodes_boot() {
 	local n
 	rig_start "$1" token=3000 lag="${BMC_LAG_S:-2}" transport="$TRANSPORT" lun="${LUN:-plain}" \
-		model=none expected=none quorum_extra="two_node: $(($1 == 2))" "${@:2}"
+		model=none expected=none quorum_extra="two_node: $(($1 == 2))" "${SERVICE_SETTINGS[@]}" "${@:2}"
 	in_switch ip link set br0 address 02:51:44:00:02:00	# otherwise it follows the ports
 	in_switch ip addr add "$RIG_NET.253/24" dev br0		# the client's
 	in_switch sh -c 'echo 1 > /proc/sys/net/ipv4/conf/br0/promote_secondaries'
@@ -86,13 +94,14 @@ cluster_none() {	# SERVICE_NODE
 			# shellcheck disable=SC2046,SC2086	# lists of parameters
 			primitive "fence-n$n" stonith:fence_ipmilan $(ipmi_parameters "$n") pcmk_host_list="n$n" $delay
 		done
-		web_service "$1"
+		service_resources "$1"
 	} | pacemaker_configure stonith-timeout=60s
 	# shellcheck disable=SC2046	# a list of nodes
 	corosync_start $(all_nodes)
 	await 60 nodes_quorate "$(all_members)"
 	# shellcheck disable=SC2046
 	pacemaker_start $(all_nodes)
+	service_create "$1"
 }
 
 # ---- qdisk-tool add-disk ----
@@ -151,12 +160,16 @@ classic_stanza() {
 	guide_stanza | sed 's/<quorumd /&interval="0.3" tko="10" /; s/<heuristic /&interval="0.6" tko="4" /'
 }
 
-# guide_resources SERVICE_NODE: the rule is that of ocf_qdisk_health(7).
-guide_resources() {
+guide_resources() {	# SERVICE_NODE
 	primitive fence stonith:fence_qdisk monitor=60
 	primitive qdisk-health ocf:qdisk:health monitor=2 | clone health
-	web_service "$1"
-	echo "<rsc_location id='fit' rsc='web'><rule id='unfit' score='-INFINITY' boolean-op='or'>" \
+	service_resources "$1"
+	service_health_rule
+}
+
+# health_rule RESOURCE: print the rule of ocf_qdisk_health(7).
+health_rule() {
+	echo "<rsc_location id='fit' rsc='$1'><rule id='unfit' score='-INFINITY' boolean-op='or'>" \
 		"<expression id='unknown' attribute='qdisk-health' operation='not_defined'/>" \
 		"<expression id='red' attribute='qdisk-health' operation='eq' value='red'/>" \
 		"</rule></rsc_location>"
@@ -208,6 +221,7 @@ cluster_join() {	# SERVICE_NODE QUORUMD_ELEMENT
 	await 90 nodes_quorate "$(all_members)"
 	# shellcheck disable=SC2046	# a list of nodes
 	pacemaker_start $(all_nodes)
+	service_create "$1"
 }
 
 # ---- Any of them ----
@@ -234,7 +248,7 @@ cluster_make() {
 	esac
 	"cluster_${1%-*}" "$3"
 	: > "$RIG_ST/page.log"
-	rig_spawn nsenter -t "$RIG_SWITCH" -n -- "$RIG_BIN/fetch" "$WEB_ADDRESS" 80 "$RIG_ST/page.log"
+	client_start
 	# shellcheck disable=SC2046	# a list of nodes
 	await 180 pacemaker_online $(all_nodes)
 	await 180 served_by "$3"

@@ -31,7 +31,7 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	power_with_promotable:1:1:2:fast cluster_traffic_with_promotable:1:2:2:fast
 	wrong_ranking:1:1:2:fast wrong_ranking:1:2:2:fast cable_with_bridge:2:2:2:fast
 	cable_with_silent_gateway:1:2:2:fast service_port_with_management_gateway:2:2:2:fast
-	cluster_traffic_with_priority:1:2:2:fast request_after_disk_loss:1:1:2:fast
+	cluster_traffic_with_minor_service:1:2:2:fast cluster_traffic_with_priority:1:2:2:fast request_after_disk_loss:1:1:2:fast
 	lost_disk_after_power:3:1:3:fast partial_switch,1:2:2:3:fast"
 
 # These have four or five nodes. The fault's target and the next node are in a room of their own.
@@ -66,6 +66,8 @@ expected_failure() {
 # from the explicit timings of the kind "classic".
 intended_difference() {
 	local tko="a node that has missed tko heartbeats is fenced"
+	# No single fault of a workload is excused.
+	[[ $2 != *:*:*:*:*:* || $2 == *_and_disk:* ]] || return 0
 	[[ $2 != request_without_qdiskd:*:3:???? ]] || echo "restarts downtime: a DC without qdiskd lacks the vote, and stops the services"
 	case $1:$2 in
 	classic:short_pause,5:1:1:2:fast) echo "restarts: $tko" ;;
@@ -80,10 +82,10 @@ intended_difference() {
 	conf:short_cable_with_disk,4.5:*) echo "restarts resets: once corosync has dropped a silent node, qdiskd fences it a second sooner than Pacemaker" ;;
 	conf:lost_disk:*) echo "restarts resets downtime: a node that has lacked the disk for path_timeout is fenced" ;;
 	conf:link_to_room_with_disk,*:[35]:????) echo "downtime: without outage mode, the room with the disk wins" ;;
-	*:power_after_disk_loss:* | *:power_and_disk:*:2:fast | *:request_without_qdiskd:*:2:fast)
+	*:power_after_disk_loss:* | *_and_disk:*:2:fast* | *:request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
 	add:*) ;;
-	*:power_and_disk:*:3:fast | *:lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
+	*:power_and_disk:*:3:fast* | *:lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
 	esac
 }
 
@@ -98,6 +100,7 @@ loss_of() {
 	power_with_slow_disk | pause | quick_reboot) echo node ;;
 	corosync | pacemaker | controller | failed_stop | request) echo node ;;
 	cluster_traffic | cluster_traffic_with_gateway | cluster_traffic_with_priority) echo network ;;
+	cluster_traffic_with_minor_service) echo network ;;
 	cluster_traffic_with_promotable | standby | direct_cable | read_only_bmc) echo network ;;
 	one_way | one_way_with_udpu | boot_into_partition) echo network ;;
 	switch | switch_with_disk | back_end_switch_with_disk) echo network ;;
@@ -106,11 +109,12 @@ loss_of() {
 	split_with_broken_bmc | room_power* | partial_switch | power_until_one_is_left | lost_disk_after_power)
 		echo "none: it consists of several failures, and each prediction is for one" ;;
 	lost_disk) echo path ;;
+	lost_storage) echo "none: the prediction for a lost path assumes that the service keeps its data" ;;
 	power_and_bmc | no_bmc) echo "none: the predictions assume that a working fence device stays reachable" ;;
 	wrong_ranking) echo "none: the status doubts a fence device that fails its test, but this one still fences" ;;
 	short_pause | short_cable_with_disk | pause_in_maintenance | pause_without_fencing)
 		echo "none: the node returns by itself, and the predictions are for lasting failures" ;;
-	power_and_disk | power_after_disk_loss | second_power | power_after_rejoin | power_during_qdiskd_restart | \
+	p*_and_disk | power_after_disk_loss | second_power | power_after_rejoin | power_during_qdiskd_restart | \
 		request_with_hung_qdiskd | request_after_disk_loss | last_qdiskd_killed | last_qdiskd_restarted)
 		echo "none: it consists of two failures, and each prediction is for one" ;;
 	request_without_qdiskd) echo "none: the node that would be asked runs no qdiskd" ;;
@@ -131,7 +135,7 @@ cause_of() {
 	cable_with_disk | *switch_with_disk) echo "$DISK_CAUSES|unknown" ;;
 	quick_reboot) echo 'unknown|fence-request' ;;
 	last_qdiskd_* | rolling_reboot) echo "$STOP_CAUSES" ;;
-	*power* | pause) echo unknown ;;
+	*power* | pause | pause_and_disk) echo unknown ;;
 	request_without_qdiskd* | request_with_hung_qdiskd* | request_after_disk_loss) echo 'fence-request|unknown' ;;
 	pause_*) echo stall ;;
 	corosync) echo corosync ;;
@@ -624,9 +628,18 @@ fault_back_end_switch_with_disk() {
 }
 
 # The node and the storage server lose power together, as on one power strip or one hypervisor.
+prepare_power_and_disk() { LAG_S=75; } # the survivor must wait for its round in the race
 fault_power_and_disk() {
 	disk_dies "$(all_nodes)"
 	fault_power "$1"
+	disk_was_hit "$(another_node "$1")"
+}
+
+# The same, but the node only hangs, so that the survivor must really turn it off.
+prepare_pause_and_disk() { prepare_power_and_disk; }
+fault_pause_and_disk() {
+	disk_dies "$(all_nodes)"
+	fault_pause "$1"
 	disk_was_hit "$(another_node "$1")"
 }
 
@@ -635,6 +648,15 @@ fault_lost_disk() {
 	disk_dies "$1"
 	AT_LEAST_S=165 LIMIT_S=240
 	disk_was_hit "$1"
+}
+
+# All of the node's paths to the storage fail, both to the quorum disk and to the data of its database.
+fault_lost_storage() {
+	faulty+=" $1" disk_is_dead=1
+	disk_path "$1" err rw
+	[ -z "$CONF_data" ] || data_path "$1" err rw
+	disk_was_hit "$1"
+	[ -z "$CONF_data" ] || refute node_exec "$1" dd if=/dev/qdata of=/dev/null bs=4k count=1 iflag=direct status=none
 }
 
 # The other node has been without the disk for 15 seconds when the node loses power.
@@ -786,6 +808,13 @@ fault_power_during_qdiskd_restart() {
 
 # ---- A promotable resource ----
 
+# spare_add NODE: start a plain resource on the node.
+spare_add() {
+	resources_add "$(primitive spare ocf:pacemaker:Dummy monitor=10)" "$(prefers spare "$1")"
+	await 90 resource_runs spare "$1"
+	pacemaker_is_idle
+}
+
 # The web server runs where a database is promoted. observe.sh reads the database's state file.
 database_add() {
 	resources_add "$(primitive database ocf:pacemaker:Stateful state="$DATABASE_STATE" monitor=5 |
@@ -800,6 +829,17 @@ prepare_power_with_promotable() { database_add; }
 fault_power_with_promotable() { fault_power "$1"; }
 prepare_cluster_traffic_with_promotable() { database_add; }
 fault_cluster_traffic_with_promotable() { fault_cluster_traffic "$1"; }
+
+# The node runs a service too, but only the other one has a promoted instance. The latter must win.
+prepare_cluster_traffic_with_minor_service() {
+	gateway_add
+	[ "$workload" != web ] || database_add
+	spare_add "$1"
+}
+fault_cluster_traffic_with_minor_service() {
+	if has_disk; then faulty+=" $1" must_die=$1; else faulty+=" $(all_nodes)"; fi
+	fault_cluster_traffic "$1"
+}
 
 # ---- Misleading evidence for the ranking ----
 
@@ -880,8 +920,6 @@ fault_service_port_with_management_gateway() { fault_port "$1" && ! unreachable 
 prepare_cluster_traffic_with_priority() {
 	gateway_add
 	property_set priority-fencing-delay 15s
-	resources_add "$(primitive spare ocf:pacemaker:Dummy monitor=10)" "$(prefers spare "$1")"
-	await 90 resource_runs spare "$1"
-	pacemaker_is_idle
+	spare_add "$1"
 }
 fault_cluster_traffic_with_priority() { fault_cluster_traffic "$1"; }

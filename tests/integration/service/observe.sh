@@ -20,6 +20,8 @@
 #	WHY       'true' or 'false': whether 'qdisk-tool why' agrees with the truth; '-' if there is
 #	          no quorum disk that it could read
 #
+# It follows the line "actions" of actions.inc, and with a database the line "writes" of database.inc.
+#
 # If the cluster or the fault cannot be produced, there is no such line. The line "stall MS" gives the
 # longest stall of the machine during the run. It is left out if a failed run may have done harm.
 # shellcheck source=tests/integration/cluster/cluster.sh
@@ -38,6 +40,13 @@
 . "$RIG_DIR/../../integration/service/truth.inc"
 # shellcheck source=tests/integration/service/watch.inc
 . "$RIG_DIR/../../integration/service/watch.inc"
+# shellcheck source=tests/integration/service/actions.inc
+. "$RIG_DIR/../../integration/service/actions.inc"
+IFS=: read -r fault target home count device workload _ <<< "$2"
+if [ "${workload:=web}" != web ]; then
+	# shellcheck source=tests/integration/service/database.inc
+	. "$RIG_DIR/../../integration/service/database.inc"
+fi
 RIG_PROGRAMS+=" fetch pulse"
 cluster_enter "$@"
 
@@ -98,7 +107,7 @@ report() {	# SINCE
 	! grep -q 'the service runs twice' "$RIG_ST/events" || twice=1
 	for n in $(all_nodes); do
 		[[ " $faulty " != *" $n "* ]] || continue
-		! grep -q " n$n service ends" "$RIG_ST/events" || restarts=1
+		! service_has_ended "$n" || restarts=1
 		[ -z "$(node_deaths "$n" "$1")" ] || resets=$((resets + 1))
 	done
 	for n in $must_not_be_fenced; do resets=$((resets + $(fence_count "$n" "$1"))); done
@@ -176,10 +185,9 @@ explanation_check() {
 }
 
 run() {
-	local kind=${1%-*} fault amount second target home count device since watchers prediction=- why=- n
+	local kind=${1%-*} amount second since watchers prediction=- why=- n
 	local faulty='' must_die='' must_not_be_fenced='' interrupted='' disk_is_dead='' optional_causes=()
 	local server_pid serving='' failures=0
-	IFS=: read -r fault target home count device <<< "$2"
 	IFS=+ read -r fault second <<< "$fault"
 	IFS=, read -r fault amount <<< "$fault"
 	POWER_WAIT=0
@@ -187,18 +195,17 @@ run() {
 	[ "$device" != late ] || BMC_LAG_S=11
 	TRANSPORT=knet
 	[[ $fault != *_with_udpu ]] || TRANSPORT=udpu
-	[[ $fault != *disk && $fault != *_disk_* ]] || LUN=faulty
+	[[ $fault != *disk && $fault != *_disk_* && $fault != *storage ]] || LUN=faulty
 	cluster_make "$1" "$count" "$home"
 	truth_begin
 	! declare -F "prepare_$fault" > /dev/null || "prepare_$fault" "$target"
 	await 30 served_by "$home"
 	refute grep death "$RIG_ST/events"
-	server_pid_read "$home"
-	servers_watch &
-	watchers=($!)
 	stalls_watch &
-	watchers+=($!)
+	watchers=($!)
 	[ -n "$second" ] || prediction=$(predict "$fault" "$target")
+	watch_begin "$home"
+	actions_begin
 	since=$(rig_now)
 	! has_cluster_conf || may_report heuristic "$(without_router "$fault" "$target")"
 	# A second fault can remove a node before the first one has had any effect.
@@ -207,13 +214,16 @@ run() {
 	observe
 	answers_read
 	kill "${watchers[@]}"
-	report "$since" > "$RIG_ST/result"
+	actions_end
+	[ "$workload" = web ] || writes_examine
+	{ actions_print "$since"; report "$since"; } > "$RIG_ST/result"
 	if has_disk && [ -z "$disk_is_dead" ]; then
 		lun_release
 		why=true
 		explanation_check "$fault" "$target" || why=false
 	fi
-	sed -i "s/\$/ $why/" "$RIG_ST/result"
+	sed -i "\$s/\$/ $why/" "$RIG_ST/result"
+	[ "$workload" = web ] || second_failover "$1"
 	for n in $faulty $target; do node_thaw "$n"; done
 	lun_release
 	! has_disk || assert_no_split_brain

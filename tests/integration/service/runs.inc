@@ -6,6 +6,9 @@
 
 kinds=${SERVICE_KINDS:-add conf}
 
+# kinds_of CASE: print the kinds of cluster with a quorum disk on which the case runs.
+kinds_of() { if [[ $1 =~ :(add|conf|classic)$ ]]; then echo "${BASH_REMATCH[1]}"; else echo "$kinds"; fi; }
+
 # control_of KIND: print the kind of cluster that has the same timeouts, but no quorum disk.
 control_of() { if [ "$1" = add ]; then echo none; else echo "none-$1"; fi; }
 
@@ -35,18 +38,38 @@ runs_prepare() {
 	mkdir -p "$results"
 }
 
+# controls_directory: print where the runs without a quorum disk are cached. Our programs have no part in
+# them, so only a change of the tests or of the installed packages makes them stale.
+controls_directory() {
+	local tests
+	tests=$(dirname "${BASH_SOURCE[0]}")/../..
+	echo "$SERVICE_CONTROLS/$({
+		find "$tests"/{integration/service,lib/rig,../qdiskd/packages/examples} -type f ! -name '*.txt' | sort | xargs cat
+		cat "$tests/../man/qdisk-setup.7"
+		dpkg-query -W 2> /dev/null || rpm -qa
+	} | sha256sum | cut -c 1-16)"
+}
+
+# controls_copy FROM TO: copy the finished runs without a quorum disk.
+controls_copy() {
+	mkdir -p "$2"
+	grep -ls '^result ' "$1"/*.none*.log | xargs -r cp -t "$2"
+}
+
 # run_missing SCRIPT CASE...
 run_missing() {
-	local case kind run
+	local case kind run cache=
+	[ -z "${SERVICE_CONTROLS:-}" ] || { cache=$(controls_directory) && controls_copy "$cache" "$results"; }
 	# shellcheck disable=SC2016	# expanded by the inner shell
 	for case in "${@:2}"; do
-		for kind in $kinds; do
+		for kind in $(kinds_of "$case"); do
 			for run in "$(control_of "$kind")" "$kind"; do
 				[ -n "$(result "$run" "$case")" ] || echo "$run $case"
 			done
 		done
 	done | xargs -r -P "${SERVICE_JOBS:-4}" -L 1 \
 		sh -c '"$0" "$2" "$3" > "$1/$3.$2.log" 2>&1; :' "$1" "$results"
+	[ -z "$cache" ] || controls_copy "$results" "$cache"
 }
 
 # both_have_results KIND CASE: if not, print the end of the log that has none.

@@ -3,7 +3,9 @@
 # service.sh: check that a service survives whatever it survives without a quorum disk. TAP.
 #
 #	service.sh CASE...	run these cases
-#	service.sh all		run all single faults, which takes hours
+#	service.sh all		run all single faults with the web server, which takes hours
+#	service.sh workloads [FAULT...]
+#				run the cases of workloads/cases.txt, or those with these faults
 #	service.sh pairs COUNT	run that many random pairs of faults
 #	service.sh		cut the power of the master, which runs the service
 #	service.sh --list	print all single faults
@@ -14,10 +16,14 @@
 # cuts the power only after 11 seconds. FAULT+SECOND@NODE adds a second fault two seconds later. Some
 # faults take a number, as in short_pause,3.5.
 #
+# CASE:WORKLOAD replaces the web server with a database from workloads/, and CASE:WORKLOAD:KIND also
+# chooses the kind of cluster. Such cases get a row in a report, which is printed and stored as report.txt.
+#
 # Each case is run on a cluster without a quorum disk, and on each kind of cluster with one
 # (clusters.inc). The latter is worse if it loses or restarts the service, runs it twice, resets more
 # healthy nodes, fails to fence, or is down for over 10 seconds longer. Time in which its nodes
-# waited for a CPU does not count. The test fails if the case is worse and faults.inc does not expect
+# waited for a CPU does not count. workloads.inc adds lost writes, and differences in what Pacemaker
+# does on the survivors. The test fails if the case is worse and faults.inc does not expect
 # that, or if 'qdisk-tool status' has predicted the wrong outcome. A second test fails if
 # 'qdisk-tool why' then contradicts what the test did and observed (truth.inc).
 #
@@ -29,6 +35,7 @@
 #
 # Environment: SERVICE_RESULTS  a directory that keeps logs and results, so that an interrupted run
 #                               can be resumed; remove it after changing the code
+#              SERVICE_CONTROLS a directory that caches the runs without a quorum disk; it stays valid
 #              SERVICE_JOBS     the number of clusters that run at once (default 4)
 #              SERVICE_KINDS    the kinds of cluster with a quorum disk: some of add, conf and classic
 #                               (default "add conf")
@@ -43,6 +50,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/faults.inc"
 # shellcheck source=tests/integration/service/runs.inc
 . "$here/runs.inc"
+# shellcheck source=tests/integration/service/workloads.inc
+. "$here/workloads.inc"
 
 COUNTS=(lost twice restarts resets unfenced)
 EXTRA_DOWNTIME_S=10
@@ -84,7 +93,8 @@ random_pairs() {
 }
 
 is_case() {
-	[[ $1 =~ ^([a-z_]+)(,[0-9.]+)?(\+([a-z_]+)@[1-5])?:[1-5]:[1-5]:[2-5]:(fast|slow|late)$ ]] &&
+	[[ $1 =~ ^([a-z_]+)(,[0-9.]+)?(\+([a-z_]+)@[1-5])?:[1-5]:[1-5]:[2-5]:(fast|slow|late)(:([a-z0-9_]+)(:(add|conf|classic))?)?$ ]] &&
+		is_workload "${BASH_REMATCH[7]:-web}" &&
 		declare -F "fault_${BASH_REMATCH[1]}" "fault_${BASH_REMATCH[4]:-cable}" > /dev/null
 }
 
@@ -135,6 +145,9 @@ shortcomings() {
 	# The last node must serve, although it has no quorum without a quorum disk.
 	[[ $2 != power_until_one_is_left:* ]] || without[0]=0
 
+	# A service must leave a node that cannot read its file system, although Pacemaker keeps trying there.
+	[[ $2 != lost_storage:*:postgresql* ]] || without[0]=0
+
 	# A pair must survive a restart of the switch, whatever happens to the pair without a quorum disk.
 	[[ $2 != switch:*:2:???? ]] || without[0]=0 without[2]=0 without[3]=0
 
@@ -143,6 +156,10 @@ shortcomings() {
 	for i in "${!COUNTS[@]}"; do
 		[ "${ours[i]}" -le "${without[i]}" ] || echo "${COUNTS[i]}"
 	done
+
+	# Where the service was lost or restarted, the actions differ anyway.
+	[ "${ours[0]}${without[0]}${ours[2]}" != "00${without[2]}" ] || actions_are_equal "$1" "$2" || echo actions
+	writes_shortcomings "$1" "$2"
 
 	# A busy machine must not make an expected failure pass either.
 	[[ $(expected_failure "$2") != downtime:* ]] || ours[6]=0
@@ -166,7 +183,7 @@ late_kind() {
 is_harmless() {
 	local counts
 	counts=$(result "$1" "$2")
-	[[ -z $counts || $counts == '0 0 0 0 0 '* ]] || { diag "$2: $1: $(describe "$counts")"; return 1; }
+	[[ (-z $counts || $counts == '0 0 0 0 0 '*) && $(line_of writes "$1" "$2") != *\ *[1-9-]* ]] || { diag "$2: $1: $(describe "$counts")"; return 1; }
 }
 
 # late NAME KIND CASE: this test has failed in the setup of a run, or has missed a deadline. Unless that
@@ -202,6 +219,7 @@ compare() {
 		if [ -z "$found" ]; then ok "$name"; else skip "$name" "expected failure, $expected"; fi
 		return
 	fi
+	[[ $found != *actions* ]] || actions_differences "$1" "$2" | sed 's/^/# /'
 	diag "worse in: ${found:-nothing}${expected:+; faults.inc expects: ${expected%%:*}}"
 	if [[ $found == downtime && -z $expected ]]; then late "$name" "$1" "$2"; else not_ok "$name"; fi
 }
@@ -227,6 +245,10 @@ done
 case ${1:-} in
 --list) all_cases; exit ;;
 all) mapfile -t cases < <(all_cases) ;;
+workloads)
+	all_pairs_are_covered || { echo "Bail out! workloads/cases.txt lacks a case"; exit 99; }
+	mapfile -t cases < <(workload_cases "${@:2}")
+	;;
 pairs)
 	seed=${SERVICE_SEED:-$RANDOM}
 	diag "SERVICE_SEED=$seed"
@@ -243,10 +265,11 @@ runs_prepare
 run_missing "$here/observe.sh" "${cases[@]}"
 late_tests=() late_stalls=()
 for case in "${cases[@]}"; do
-	for kind in $kinds; do
+	for kind in $(kinds_of "$case"); do
 		compare "$kind" "$case"
 		explain "$kind" "$case"
 	done
 done
+report_write "${cases[@]}"
 late_tests_report
 tap_done

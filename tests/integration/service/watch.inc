@@ -40,6 +40,15 @@ servers_watch() {
 	done
 }
 
+# watch_begin SERVICE_NODE: start the watchers, and add their pids to the array $watchers.
+watch_begin() {
+	server_pid_read "$1"
+	servers_watch &
+	watchers+=($!)
+}
+
+service_has_ended() { grep -q " n$1 service ends" "$RIG_ST/events"; }	# NODE
+
 # answers_read: read the client's new answers from descriptor 7. Set serving to the node that sent
 # the last page, or to nothing after eight failures in a row. A single request that the client loses
 # on a busy machine does not count as an outage.
