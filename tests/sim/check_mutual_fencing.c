@@ -172,6 +172,7 @@ void sim_check_fence_command(struct sim_world *w, struct sim_node *by,
 		.alone_at = by->alone_at,
 		.by_pacemaker = qd_has(by->pacemaker.pending, victim->id) ||
 				(own->in_progress && own->for_pacemaker),
+		.only_off = own->in_progress && own->only_off,
 		.merged_at = by->standing.merged_at,
 		.members = by->co.members | qd_bit(by->id),
 		.without_disk = !s->self.has_heartbeat || s->self.heartbeat_lapsed ||

@@ -3,23 +3,14 @@
  * scheduler if that has notifications to send, and never competes with a quorate controller. */
 #include "sim.h"
 
-/* Return true if no vote could precede the fencing, because the victim may be quorate itself. */
-static bool vote_is_barred(const struct sim_node *n, uint32_t id)
+/* A partition that has just booted runs no instance that could be notified. */
+static bool may_run_clones(struct sim_world *w, const struct sim_node *n)
 {
-	const struct qd_state *s = &n->d.engine.state;
-
-	return qd_runs_without_disk(s) || qd_has(qd_outage_blockers(s), id) ||
-	       qd_guard_mark_conflicts(&s->guard, &s->params, id) ||
-	       qd_guard_restart_blocker(&s->guard, &s->params, s->cycle.start_ms) == id;
-}
-
-/* Return true if a Pacemaker has joined this partition around or after the victim's loss. */
-static bool status_is_uncertain(struct sim_world *w, const struct sim_node *n, uint32_t id)
-{
-	const uint64_t lost_at = n->pacemaker.target[id].member_at;
-
-	return n->co.grown_at > lost_at || sim_by_id(w, id)->forgotten ||
-	       n->pacemaker.started_at + SIM_DEADTIME_US > lost_at;
+	for_each_node (id, n->co.members) {
+		if (sim_by_id(w, id)->d.engine.state.starting.was_quorate)
+			return true;
+	}
+	return false;
 }
 
 void sim_check_request(struct sim_world *w, const struct sim_node *n, uint32_t id)
@@ -30,10 +21,6 @@ void sim_check_request(struct sim_world *w, const struct sim_node *n, uint32_t i
 		return;
 	if (n->d.engine.state.cs.quorate && !n->d.engine.state.cs.syncing)
 		sim_fail(w, "scheduler-fences", n->id, "competes with a quorate controller");
-	if (!w->setup.notifies)
-		return;
-	sim_fail_unless(w,
-			EXCEPTION(barred_vote, vote_is_barred(n, id)) |
-				EXCEPTION(uncertain_status, status_is_uncertain(w, n, id)),
-			"scheduler-fences", n->id, "fences a node before the scheduler does");
+	if (w->setup.notifies && may_run_clones(w, n))
+		sim_fail(w, "scheduler-fences", n->id, "fences a node before the scheduler does");
 }

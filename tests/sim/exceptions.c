@@ -19,7 +19,7 @@ static const char *const properties[SIM_EXCEPTED] = {
 	"one-side-survives",	"stalled-node-is-fenced",
 	"service-runs-once",	"no-early-drop",
 	"fenced-once",		"eventual-takeover",
-	"members-agree",	"scheduler-fences",
+	"members-agree",
 };
 
 static unsigned property_index(const char *name)

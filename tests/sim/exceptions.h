@@ -43,8 +43,6 @@
 	X(slow_notice)        \
 	X(stop_policy)        \
 	X(diskless_majority)  \
-	X(barred_vote)        \
-	X(uncertain_status)   \
 	X(returning_link)     \
 	X(unseen_majority)    \
 	X(dead_requester)     \
@@ -62,7 +60,7 @@ typedef uint64_t sim_exceptions;
 #define EXCEPTION(name, condition) ((condition) ? (sim_exceptions)1 << SIM_X_##name : 0)
 
 /* The maximum number of properties that have exceptions. */
-#define SIM_EXCEPTED 21u
+#define SIM_EXCEPTED 20u
 
 /* How many runs have needed an exception to a property, and the lowest of their seeds. */
 struct sim_usage {

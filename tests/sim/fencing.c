@@ -105,6 +105,10 @@ void sim_check_fenced_once(struct sim_world *w, const struct sim_node *n, uint32
 		    !is_undisturbed_since(n, since) || !is_undisturbed_since(by, since))
 			continue;
 
+		/* The scheduler's reboot is what turns that victim on again. */
+		if (c->only_off && w->now >= c->acts_at && qd_has(n->pacemaker.pending, id))
+			continue;
+
 		/* The fencers' news travels through corosync. */
 		if (n != by && n->standing.stalled_at >= c->acts_at)
 			continue;

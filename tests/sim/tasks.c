@@ -139,7 +139,8 @@ void sim_task_order(struct sim_world *w, struct sim_node *n, uint32_t id,
 	assert(!f->in_progress);
 	f->victim = id;
 	/* Such a request runs a device as a method does: to its end, and without Pacemaker's knowledge. */
-	if (order.unannounced && n->pacemaker.runs && n->co.up)
+	f->only_off = order.unannounced && n->pacemaker.runs && n->co.up;
+	if (f->only_off)
 		order.task = QD_TASK_METHODS;
 	f->task = order.task;
 	f->in_progress = true;

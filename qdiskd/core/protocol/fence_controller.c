@@ -50,15 +50,13 @@ bool fencing_keeps_off(const struct qd_state *s, uint32_t id)
 	       !(peer_of(s, id)->block.ext.flags & QD_EXT_PACEMAKER);
 }
 
-/* The scheduler notifies the clones only if it fences the node itself. It will not if it may have
- * forgotten the node, and no clone runs before the first quorum. */
+/* The scheduler notifies the clones only if it fences the node itself. No clone runs before the first
+ * quorum. */
 bool fencing_is_unannounced(const struct qd_state *s, uint32_t id)
 {
-	const struct qd_fence_first *f = &s->fence_first;
-
-	if (f->plain || !s->means.controller_fences || fencing_keeps_off(s, id))
+	if (s->fence_first.plain || !s->means.controller_fences || fencing_keeps_off(s, id))
 		return false;
-	return !qd_has(s->cs.members | f->forgettable | s->starting.awaited, id);
+	return !qd_has(s->cs.members | s->starting.awaited, id);
 }
 
 /* ---- Members ---- */

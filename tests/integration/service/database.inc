@@ -94,7 +94,7 @@ service_create() {	# SERVICE_NODE
 }
 
 # patiently SECONDS COMMAND...: like await, for a command that is costly and prints why it fails.
-patiently() { await "$1" succeeds_or_naps "${@:2}" || { sed 's/^/# /' "$RIG_ST/attempt"; return $DEADLINE_PASSED; }; }
+patiently() { await "$1" succeeds_or_naps "${@:2}" || { sed 's/^/# /' "$RIG_ST/attempt"; return "$DEADLINE_PASSED"; }; }
 succeeds_or_naps() { client_limit_s=3 "$@" > "$RIG_ST/attempt" 2>&1 || { nap 0.9; return 1; }; }
 
 client_start() {
@@ -186,7 +186,7 @@ cluster_recovers() {	# KIND
 fails_over_again() {	# KIND
 	[[ -n $serving && $writes_lost != - ]] && cluster_recovers "$1" || return
 	node_power_cut "$serving"
-	await $LIMIT_S has_written_since "$(rig_now)" "$(others "$serving")"
+	await "$LIMIT_S" has_written_since "$(rig_now)" "$(others "$serving")"
 }
 
 second_failover() {	# KIND

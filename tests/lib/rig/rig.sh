@@ -153,7 +153,8 @@ cgroup_remove() {
 
 # With RIG_KEEP, copy the state of the rig to a directory that outlives it.
 rig_keep() {
-	mkdir "$RIG_TOP.kept" && cp -r "$RIG_TOP"/[0-9]* "$RIG_TOP.kept" 2> /dev/null || :
+	mkdir "$RIG_TOP.kept"
+	cp -r "$RIG_TOP"/[0-9]* "$RIG_TOP.kept" 2> /dev/null || : # the paths of a faulty LUN may be unreadable
 	echo "# the rig's state is kept in $RIG_TOP.kept"
 }
 

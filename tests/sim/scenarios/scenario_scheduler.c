@@ -22,8 +22,7 @@ static struct sim_setup setup_of(uint32_t cluster, bool notifies)
 	s.freezes = cluster < CLUSTERS / 2;
 	s.notifies = notifies;
 	s.death_proofs = true;
-	s.refused = EXCEPTION(barred_vote, true) | EXCEPTION(uncertain_status, true) |
-		    EXCEPTION(no_witness, true) | EXCEPTION(slow_notice, true) |
+	s.refused = EXCEPTION(no_witness, true) | EXCEPTION(slow_notice, true) |
 		    EXCEPTION(stop_policy, true);
 	return s;
 }
