@@ -33,6 +33,7 @@ unchecked_connections() {
 		s/ipc_owner_check\(IPC_PACEMAKER,"pacemakerd",NULL\)==0&&pcmk_connect_ipc//
 		s/pcmk_(new|free)_ipc_api//
 		s/ipc_owner_check\(IPC_PACEMAKER,IPC_FENCER,NULL\)==0&&crm_ipc_connect//
+		s/(externbool|if\()crm_ipc_connect(\(crm_ipc_t|&&fencer&&)//
 		s/crm_ipc_(t|new|send|client_response|close|destroy)//g
 		s/"[^"]*"|cpg_iteration_initialize//g' |
 		grep -E '_initialize(_map)?\>|qb_ipcc_connect|cmds->(connect|signon)|_connect_retry|\<pcmk_[a-z_]+\(|crm_ipc_'

@@ -18,6 +18,11 @@
 #include "tools.h"
 #include "xml.h"
 
+/* Pacemaker 3 has deprecated this function without a public successor, so the program must also run without
+ * it. */
+/* NOLINTNEXTLINE(readability-redundant-declaration): only the headers of Pacemaker 2 declare it */
+extern bool crm_ipc_connect(crm_ipc_t *client) __attribute__((weak));
+
 static void text_set(xmlNode *e, const char *name, const char *text)
 {
 	(void)xmlNewProp(e, BAD_CAST name, BAD_CAST text); /* an incomplete message is refused */
@@ -72,8 +77,8 @@ int fencer_off(const char *device, const char *node, int timeout_s)
 	int status = PACEMAKER_REFUSED;
 	xmlNode *reply = NULL;
 
-	if (fencer && doc && ipc_owner_check(IPC_PACEMAKER, IPC_FENCER, NULL) == 0 &&
-	    crm_ipc_connect(fencer)) {
+	if (crm_ipc_connect && fencer && doc &&
+	    ipc_owner_check(IPC_PACEMAKER, IPC_FENCER, NULL) == 0 && crm_ipc_connect(fencer)) {
 		const int rc = crm_ipc_send(fencer, request_make(doc, device, node, timeout_s),
 					    crm_ipc_client_response, QD_MS_MAX, &reply);
 

@@ -21,6 +21,7 @@ LAG_S=25
 
 workload_join() { :; }
 workload_lag() { :; }
+workload_actions_settle() { :; }
 # shellcheck source=tests/integration/cluster/page.inc
 . "$SERVICE_DIR/../cluster/page.inc"
 # shellcheck source=tests/integration/service/writer.inc
@@ -149,6 +150,7 @@ losses_count() {
 writes_examine() {
 	if two_nodes_took_writes || { mounts_are_watched && ! mounts_never_overlap; }; then mark "the service runs twice"; fi
 	writes_lost=$(losses_count)
+	workload_actions_settle "$RIG_ST/actions"
 	writes_acknowledged=$(wc -l < "$RIG_ST/acknowledged")
 }
 
@@ -170,7 +172,9 @@ node_return() {
 	[ "$kind" != add ] || qdiskd_start "$2"
 	pacemaker_start "$2"
 	# shellcheck disable=SC2046	# a list of nodes
-	patiently 180 pacemaker_online $(all_nodes) && workload_join "$2" && standby_set "$2" "$3" off
+	patiently 180 pacemaker_online $(all_nodes) || return
+	# An agent's probe may write to the data directory.
+	pacemaker_is_idle && workload_join "$2" && standby_set "$2" "$3" off
 }
 
 cluster_recovers() {	# KIND

@@ -4,7 +4,8 @@
 # release's Pacemaker, resource agents and databases. TAP.
 #
 # The arguments are those of tests/integration/service/service.sh. The default is each workload's power
-# cut and pulled cable. Needs root, and a network on the first run.
+# cut and pulled cable, and the case in which qdiskd needs the fencer without quorum. Needs root, and a
+# network on the first run.
 #
 # The programs are built on that system, in build/machines/RELEASE.service/build. The logs and the report
 # are in its subdirectory "service", and the runs resume from there as in "make service".
@@ -41,7 +42,7 @@ if [ "${1:-}" != --inside ]; then
 fi
 shift
 layer_enter
-[ $# != 0 ] || set -- workloads power cable
+[ $# != 0 ] || set -- workloads power cable pause_and_disk
 # shellcheck disable=SC2016	# the inner shell expands it
 exec env -i PATH=/usr/sbin:/usr/bin LC_ALL=C.UTF-8 SERVICE_RESULTS=build/service SERVICE_CONTROLS=build/controls \
 	SERVICE_JOBS="${SERVICE_JOBS:-}" sh -ec '

@@ -25,6 +25,10 @@ workload_create() {
 	table_create "$1"
 }
 
+# In the notification post-demote, the agent changes a node attribute, which aborts the transition. It is then
+# a matter of milliseconds whether the notifications of the stop are still sent, with or without the disk.
+workload_actions_settle() { ! grep -q _post_notify_demote "$1" || sed -i '/_notify_stop$/d' "$1"; }
+
 # The agent refuses to start a former primary on its old data.
 workload_join() {
 	node_exec "$1" rm -rf "$RIG_DATA"/{data,tmp} &&
