@@ -175,8 +175,8 @@ LOGMSG(FENCE_TERMINATE, NOTICE, NULL,
 LOGMSG(FENCE_DC, NOTICE, NULL,
        "fence %N: it is Pacemaker's DC, so its corosync is stopped, and the next DC fences it")
 LOGMSG(FENCE_BLOCKED, NOTICE, NULL,
-       "fence %N: Pacemaker has not begun, perhaps because an action hangs there, so the node's "
-       "corosync is stopped")
+       "fence %N: Pacemaker has not begun, perhaps because an action waits for the node's lost "
+       "storage, so its corosync is stopped")
 LOGMSG(FENCE_BY_NOTICE, WARNING, NULL,
        "fence %N: its fence device has reported a false success before, so the node is told to "
        "reset itself")

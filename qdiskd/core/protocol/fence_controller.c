@@ -68,13 +68,20 @@ static bool dc_must_leave(const struct qd_state *s, uint32_t id)
 	return s->means.dc == id && !s->fence_first.plain && !s->means.manages_nothing;
 }
 
+/* The scheduler runs only when the pending actions have ended, and a start on a node whose services have lost
+ * their storage lasts until its timeout. The loss of that node ends it at once, and costs no service. */
+static bool may_block_scheduler(const struct qd_state *s, uint32_t id)
+{
+	return qd_has(s->storage.lost, id) && !s->means.manages_nothing;
+}
+
 /* While corosync's traffic stands still, the member may be leaving anyway, and a kill could reach it after
- * its boot. */
+ * its boot. While fencing is suspended, its services could be started elsewhere although they still run. */
 static void member_remove(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_fence_attempt *attempt = &peer_mut(s, id)->op.attempt;
 
-	if (attempt->has_killed || qd_traffic_stalled(s, now_ms))
+	if (attempt->has_killed || qd_traffic_stalled(s, now_ms) || qd_fencing_suspended(s, now_ms))
 		return;
 	attempt->has_killed = true;
 	logmsg_add(out, attempt->terminates ? QD_LOGMSG_FENCE_BLOCKED : QD_LOGMSG_FENCE_DC, id, 0,
@@ -90,10 +97,8 @@ void member_hand_over(struct qd_state *s, uint32_t id, uint64_t now_ms, struct q
 	if (!attempt->handed_over_ms)
 		attempt->handed_over_ms = now_ms;
 
-	/* The scheduler runs only when the pending actions have ended, and a start on a node without storage
-	 * lasts until its timeout. The loss of the node ends them at once. */
 	if (attempt->terminates) {
-		if (now_ms >= attempt->handed_over_ms + leaving_ms && !s->means.manages_nothing)
+		if (now_ms >= attempt->handed_over_ms + leaving_ms && may_block_scheduler(s, id))
 			member_remove(s, id, now_ms, out);
 		return;
 	}

@@ -317,8 +317,8 @@ enum fence_outcome fence_pacemaker_confirm(struct fence_session *s);
  */
 enum fence_outcome fence_unannounced_off(struct fence_session *s, uint64_t timeout_ms);
 
-/** Wait up to task.base_timeout_ms for the scheduler to fence that node. Return true if the node is still
- * off then, so that the caller must turn it on. */
+/** Wait for the scheduler to fence that node: up to task.base_timeout_ms without quorum, and far longer with
+ * it. Return true if the node is still off then, so that the caller must turn it on. */
 bool fence_unannounced_stays_off(struct fence_session *s);
 
 /* ---- pacemaker_devices.c ---- */

@@ -7,11 +7,19 @@
  * reboot of a machine that is off only turns that on, so the node is reset once. */
 #include "session.h"
 
+#include <string.h>
+
 #include "io/config/known_agents.h"
 #include "io/pacemaker/tools.h"
 #include "io/system/clock.h"
 
 #define SCHEDULER_POLL_MS 1000
+
+/* For the IDs of one node's devices. A list that fills it may end with part of an ID, and is not used. */
+#define DEVICE_LIST_BYTES 8192u
+
+/* With quorum, the scheduler is awaited for this multiple of task.base_timeout_ms, or an hour. */
+#define QUORATE_WAIT_FACTOR 60u
 
 /* ---- Which devices ---- */
 
@@ -86,14 +94,38 @@ static int level_turn_off(struct fence_session *s, const char *ids, uint64_t tim
 	return code;
 }
 
+/* Remove the levels that the fencer would skip, because a device in them cannot fence this node. It does not
+ * check that when it merely runs a device, which would then switch another machine. Return how many remain. */
+static uint32_t levels_narrow(struct fence_session *s, uint64_t timeout_ms, const char **levels,
+			      uint32_t count)
+{
+	char capable[DEVICE_LIST_BYTES], id[QD_NODE_NAME_LEN];
+	uint32_t kept = 0;
+
+	if (pacemaker_devices_list(&s->runner, fence_session_cib_name(s), timeout_ms, capable,
+				   sizeof(capable)) != 0 ||
+	    strlen(capable) == sizeof(capable) - 1)
+		return 0;
+	for (uint32_t i = 0; i < count; i++) {
+		bool usable = true;
+
+		for (const char *ids = levels[i]; cib_list_next(&ids, id);)
+			usable &= cib_list_has(capable, id);
+		if (usable)
+			levels[kept++] = levels[i];
+	}
+	return kept;
+}
+
 enum fence_outcome fence_unannounced_off(struct fence_session *s, uint64_t timeout_ms)
 {
 	const struct cib *cib = fence_session_cib(s);
 	const struct cib_node *node = fence_session_cib_node(s);
 	const char *levels[CIB_DEVICES_MAX];
-	const uint32_t count = node ? levels_find(cib, node, levels) : 0;
+	uint32_t count = node ? levels_find(cib, node, levels) : 0;
 	bool refused = false;
 
+	count = count ? levels_narrow(s, timeout_ms, levels, count) : 0;
 	for (uint32_t i = 0; i < count; i++) {
 		if (!level_suits(s, cib, levels[i]))
 			return FENCE_UNDEFINED;
@@ -118,23 +150,25 @@ enum fence_outcome fence_unannounced_off(struct fence_session *s, uint64_t timeo
 
 /* ---- Afterward ---- */
 
-/* A Pacemaker that has not noticed the loss yet still shows the node as online. */
-static bool scheduler_has_yet_to_fence(struct fence_session *s)
-{
-	struct pacemaker_cluster cluster;
-
-	return pacemaker_cluster_fetch(&s->runner, NULL, s->task.base_timeout_ms, &cluster) == 0 &&
-	       qd_has(cluster.nodes.unclean | cluster.nodes.online, s->task.node_id);
-}
-
+/* The scheduler of a quorate partition fences the node when its pending actions have ended. Without quorum,
+ * the node is better on again, because the partition may need its vote. */
 bool fence_unannounced_stays_off(struct fence_session *s)
 {
-	const uint64_t end_ms = clock_now_ms() + s->task.base_timeout_ms;
+	const uint64_t began_ms = clock_now_ms();
+	struct pacemaker_cluster c;
+	bool noticed = false;
 
-	while (clock_now_ms() < end_ms) {
-		if (!scheduler_has_yet_to_fence(s))
-			return fence_pacemaker_reports_off(s);
+	while (pacemaker_cluster_fetch(&s->runner, NULL, s->task.base_timeout_ms, &c) == 0) {
+		const bool unclean = qd_has(c.nodes.unclean, s->task.node_id);
+		const uint64_t factor = unclean && c.quorate ? QUORATE_WAIT_FACTOR : 1;
+
+		/* A Pacemaker that has yet to notice the loss shows the node as online. */
+		if (!unclean && (noticed || !qd_has(c.nodes.online, s->task.node_id)))
+			break;
+		if (clock_now_ms() >= began_ms + factor * s->task.base_timeout_ms)
+			return true;
+		noticed |= unclean;
 		clock_pause(SCHEDULER_POLL_MS);
 	}
-	return true;
+	return fence_pacemaker_reports_off(s);
 }

@@ -165,6 +165,7 @@ static uint32_t devices_digest(const xmlNode *root, const struct cib *cib)
 static int cluster_read(const xmlNode *root, const struct cib *cib, struct pacemaker_cluster *ret)
 {
 	const xmlNode *options = xml_child(xml_child(root, "summary"), "cluster_options");
+	const xmlNode *dc = xml_child(xml_child(root, "summary"), "current_dc");
 	const xmlNode *resources = xml_child(root, "resources");
 
 	*ret = (struct pacemaker_cluster){ .unmanaged = 0 };
@@ -181,7 +182,8 @@ static int cluster_read(const xmlNode *root, const struct cib *cib, struct pacem
 		if (cib && node_bit(node) && !has_device(cib, node))
 			ret->no_device |= node_bit(node);
 	}
-	ret->dc = qd_lowest(node_bit(xml_child(xml_child(root, "summary"), "current_dc")));
+	ret->dc = qd_lowest(node_bit(dc));
+	ret->quorate = xml_is(dc, "with_quorum", "true");
 	ret->manages_nothing = xml_below(resources, resources, "resource") != NULL;
 	for_each_below (resource, resources, "resource") {
 		ret->busy |= is_changing(resource);

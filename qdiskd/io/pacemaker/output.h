@@ -47,6 +47,7 @@ struct pacemaker_cluster {
 	 * of a device fails or recovers. */
 	uint32_t devices_digest;
 	bool manages_nothing; /* there are resources, but none of them is managed */
+	bool quorate;	      /* the DC has quorum */
 	uint32_t dc;	      /* the node ID of the DC; 0 if there is none */
 };
 

@@ -12,17 +12,24 @@
 # are the resources that only one kind of cluster has.
 # shellcheck disable=SC2154	# variables of observe.sh
 
+# actions_extract: print "NODE ACTION" for each action in the log on standard input.
+actions_extract() {
+	sed -nE 's/.* Initiating [a-z_]+ operation ([^ ]+)_0 (locally )?on n([0-9]).*/\3 \1/p' |
+		sed -E '/ (fence|qdisk-health)|_monitor$/d; s/:[0-9]+_/_/'
+}
+
+# The start of the service shows that the logs have the expected form.
 actions_begin() {
 	local n
+	cat "$RIG_ST"/n?/pacemaker.log | actions_extract | grep _start > /dev/null
 	for n in $(all_nodes); do log_lengths[n]=$(wc -l < "$RIG_ST/n$n/pacemaker.log"); done
 }
 
-# actions_end: write "NODE ACTION" to $RIG_ST/actions for each action since actions_begin.
+# actions_end: write the actions since actions_begin to $RIG_ST/actions.
 actions_end() {
 	local n
 	for n in $(all_nodes); do tail -n "+$((log_lengths[n] + 1))" "$RIG_ST/n$n/pacemaker.log"; done |
-		sed -nE 's/.* Initiating [a-z_]+ operation ([^ ]+)_0 (locally )?on n([0-9]).*/\3 \1/p' |
-		sed -E '/ (fence|qdisk-health)|_monitor$/d; s/:[0-9]+_/_/' > "$RIG_ST/actions"
+		actions_extract > "$RIG_ST/actions"
 }
 
 actions_print() {	# SINCE

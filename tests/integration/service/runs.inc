@@ -45,21 +45,22 @@ controls_directory() {
 	tests=$(dirname "${BASH_SOURCE[0]}")/../..
 	echo "$SERVICE_CONTROLS/$({
 		find "$tests"/{integration/service,lib/rig,../qdiskd/packages/examples} -type f ! -name '*.txt' | sort | xargs cat
-		cat "$tests/../man/qdisk-setup.7"
+		cat "$tests"/{demo/nodes.inc,integration/cluster/{cluster.sh,page.inc},../man/qdisk-setup.7}
 		dpkg-query -W 2> /dev/null || rpm -qa
 	} | sha256sum | cut -c 1-16)"
 }
 
-# controls_copy FROM TO: copy the finished runs without a quorum disk.
+# controls_copy FROM TO [TEST...]: copy the finished runs without a quorum disk that pass these tests of find.
 controls_copy() {
-	mkdir -p "$2"
-	grep -ls '^result ' "$1"/*.none*.log | xargs -r cp -t "$2"
+	mkdir -p "$1" "$2"
+	find "$1" -name '*.none*.log' "${@:3}" -exec grep -q '^result ' {} \; -exec cp -t "$2" {} +
 }
 
 # run_missing SCRIPT CASE...
 run_missing() {
 	local case kind run cache=
 	[ -z "${SERVICE_CONTROLS:-}" ] || { cache=$(controls_directory) && controls_copy "$cache" "$results"; }
+	touch "$results/begun" # an earlier run's controls may be stale
 	# shellcheck disable=SC2016	# expanded by the inner shell
 	for case in "${@:2}"; do
 		for kind in $(kinds_of "$case"); do
@@ -69,7 +70,7 @@ run_missing() {
 		done
 	done | xargs -r -P "${SERVICE_JOBS:-4}" -L 1 \
 		sh -c '"$0" "$2" "$3" > "$1/$3.$2.log" 2>&1; :' "$1" "$results"
-	[ -z "$cache" ] || controls_copy "$results" "$cache"
+	[ -z "$cache" ] || controls_copy "$results" "$cache" -newer "$results/begun"
 }
 
 # both_have_results KIND CASE: if not, print the end of the log that has none.

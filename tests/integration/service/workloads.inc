@@ -48,13 +48,13 @@ actions_differences() {
 actions_are_equal() { [ -z "$(actions_differences "$1" "$2")" ]; }
 
 # writes_shortcomings KIND CASE: print "writes" if more writes are lost than without a quorum disk, and
-# "second-failover" if the database does not survive that as well.
+# "second-failover" if the database does not survive that as well. A lost service is a shortcoming of its own.
 writes_shortcomings() {
 	local ours without
 	read -ra ours <<< "$(line_of writes "$1" "$2")"
 	read -ra without <<< "$(line_of writes "$(control_of "$1")" "$2")"
-	[ "${ours[1]:--}" != - ] || return 0
-	[[ ${ours[1]} -le ${without[1]/-/0} ]] || echo writes
+	[[ ${#ours[@]} != 0 && $(result "$1" "$2") == 0* ]] || return 0
+	[[ ${ours[1]} != - && ${ours[1]} -le ${without[1]/-/0} ]] || echo writes
 	[[ ${ours[2]} != - && ${ours[2]} -le ${without[2]/-/0} ]] || echo second-failover
 }
 

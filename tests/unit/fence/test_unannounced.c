@@ -11,11 +11,18 @@ static const char client_script[] = "#!/bin/sh\n"
 				    "echo \"$1 $2 $3\" >>calls\n"
 				    "[ ! -e \"$2\" ] || exit \"$(cat \"$2\")\"\n";
 
-/* Node 2 is unclean until the file "fenced" exists. */
+/* The file "capable" lists the devices that can fence the node. */
+static const char stonith_script[] = "#!/bin/sh\n"
+				     "cd \"${0%/*}\" || exit 9\n"
+				     "[ \"$1\" != --list ] || exec cat capable\n"
+				     "echo \"$1 $2\" >>calls\n";
+
+/* Node 2 is unclean until the file "fenced" exists. There is quorum if the file "quorate" does. */
 static const char crm_mon_script[] =
 	"#!/bin/sh\n"
 	"[ -e \"${0%/*}/fenced\" ] && unclean=false || unclean=true\n"
-	"echo \"<r><summary><cluster_options/></summary>"
+	"[ -e \"${0%/*}/quorate\" ] && quorum=true || quorum=false\n"
+	"echo \"<r><summary><current_dc with_quorum='$quorum'/><cluster_options/></summary>"
 	"<nodes><node id='2' online='false' unclean='$unclean'/></nodes></r>\"\n";
 
 static const char agent_script[] =
@@ -36,7 +43,8 @@ static void setup(void)
 	char path[256];
 
 	test_after(fence_teardown);
-	file("stonith_admin", 0755, "#!/bin/sh\necho \"$1 $2\" >>\"${0%/*}/calls\"\n");
+	file("stonith_admin", 0755, stonith_script);
+	file("capable", 0644, "f\ng\nh\n3 fence devices found\n");
 	file("crm_mon", 0755, crm_mon_script);
 	file("fence_test", 0755, agent_script);
 	(void)snprintf(path, sizeof(path), "%s:/usr/bin:/bin", in_dir(""));
@@ -87,6 +95,17 @@ CASE(node_that_pacemaker_forgets_is_turned_on, setup, answers(F, "", QD_FENCE_SU
 CASE(node_is_turned_on_if_no_quorum_follows, setup, fence.defaults.base_timeout_ms = 2000,
      answers(F, "", QD_FENCE_SUCCESS), ends_with_calls("off f n2\n--unfence n2\n"))
 
+TEST(node_stays_off_while_a_quorate_scheduler_is_busy, setup)
+{
+	fence.defaults.base_timeout_ms = 1000;
+	file("quorate", 0644, "");
+	answers(F, "", QD_FENCE_SUCCESS);
+	for (unsigned ms = 0; ms < 3000; ms += 100)
+		turn_once(100);
+	scheduler_reboots();
+	ends_with_calls("off f n2\n");
+}
+
 /* A second attempt could reach the device in the peer's round of the race. */
 CASE(device_that_fails_is_not_asked_again, setup, file("f", 0644, "1"),
      answers(F, "", QD_FENCE_FAILED), ends_with_calls("off f n2\n"))
@@ -99,6 +118,12 @@ CASE(all_devices_of_the_first_level_are_turned_off, setup, scheduler_reboots(),
 CASE(next_level_follows_a_failure, setup, scheduler_reboots(), file("f", 0644, "124"),
      answers(F G H, LEVEL("1", "f,g") LEVEL("2", "h"), QD_FENCE_SUCCESS),
      ends_with_calls("off f n2\noff h n2\n"))
+CASE(level_with_the_device_of_another_node_is_skipped, setup, scheduler_reboots(),
+     file("capable", 0644, "g\nh\n"),
+     answers(F G H, LEVEL("1", "g,f") LEVEL("2", "h"), QD_FENCE_SUCCESS),
+     ends_with_calls("off h n2\n"))
+CASE(no_device_is_run_that_the_fencer_does_not_list, setup, file("capable", 0644, ""),
+     answers(F, "", QD_FENCE_SUCCESS), ends_with_calls("--reboot n2\n"))
 CASE(without_levels_one_device_is_enough, setup, scheduler_reboots(),
      answers(F G, "", QD_FENCE_SUCCESS), ends_with_calls("off f n2\n"))
 

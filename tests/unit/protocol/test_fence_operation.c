@@ -176,12 +176,25 @@ CASE(no_request_replaces_the_attribute_when_quorum_is_lost, scheduler_is_asked,
 CASE(dc_that_survives_the_kill_gets_the_attribute, with_controller, means.dc = 3,
      m.s.params.allow_kill = false, dies(), cycles(10 * SECOND), is(m.kills, 1),
      is(qd_nodes_to_terminate(&m.s), 0), cycles(4 * SECOND), is(qd_nodes_to_terminate(&m.s), N3))
-CASE(member_is_removed_if_the_scheduler_does_not_begin, with_controller,
-     m.s.params.allow_kill = false, dies(), cycles(10 * SECOND), is(m.kills, 0), cycles(4 * SECOND),
-     is(m.kills, 1), is(qd_nodes_to_terminate(&m.s), N3), cycles(30 * SECOND), is(m.kills, 1))
-CASE(member_is_not_removed_while_pacemaker_fences_it, with_controller,
-     m.s.params.allow_kill = false, dies(), pacemaker_is_fencing(), cycles(5 * SECOND),
-     is(m.kills, 0))
+
+static void member_lacks_storage(void)
+{
+	with_controller();
+	m.s.params.allow_kill = false;
+	m.in.cs.daemons = m.in.cs.announced.nodes = ALL;
+	m.in.cs.announced.storage_lost = N3;
+	dies();
+}
+
+CASE(member_with_storage_waits_for_a_busy_scheduler, with_controller, m.s.params.allow_kill = false,
+     dies(), cycles(30 * SECOND), is(m.kills, 0))
+CASE(member_is_not_removed_while_fencing_is_suspended, member_lacks_storage,
+     m.in.fencing.pacemaker = QD_PACEMAKER_SUSPENDS, cycles(30 * SECOND), is(m.kills, 0))
+CASE(member_without_storage_is_removed_if_the_scheduler_does_not_begin, member_lacks_storage,
+     cycles(10 * SECOND), is(m.kills, 0), cycles(4 * SECOND), is(m.kills, 1),
+     is(qd_nodes_to_terminate(&m.s), N3), cycles(30 * SECOND), is(m.kills, 1))
+CASE(member_is_not_removed_while_pacemaker_fences_it, member_lacks_storage, pacemaker_is_fencing(),
+     cycles(5 * SECOND), is(m.kills, 0))
 CASE(dc_that_nobody_would_fence_is_not_killed, with_controller, means.dc = 3,
      means.manages_nothing = true, m.s.params.allow_kill = false, dies(), cycles(30 * SECOND),
      is(m.kills, 0))

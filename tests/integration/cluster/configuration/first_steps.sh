@@ -31,10 +31,11 @@ add_changes_nothing_without_consent() {
 	primitive storage stonith:fence_scsi | cib_write
 	succeeds add-disk /dev/qlun --show
 	refute grep -E 'to freeze|outage_mode' "$RIG_ST/output" # these need power fencing
-	refute grep 'favor no node' "$RIG_ST/output"
+	refute grep 'no delay favors a node' "$RIG_ST/output"
 	primitive power stonith:fence_ipmilan pcmk_delay_base=5 | cib_write
 	succeeds add-disk /dev/qlun --show
-	output_has '^ *favor no node .* more promoted instances.* set priority-fencing-delay'
+	output_has '^ *3\. which side runs more promoted instances'
+	output_has '^ *to choose the winner, .* set priority-fencing-delay'
 	rm "$RIG_ST/cib.xml"
 	output_has '^-.*two_node: 1'
 	add_on_a_terminal no
