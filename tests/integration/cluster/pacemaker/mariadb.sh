@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
 # mariadb.sh: MariaDB loses no acknowledged write when its primary loses power while the replica lags. This is
-# the case of the service comparison that CI runs, on the example of qdisk-setup(7) after add-disk. TAP.
+# the case of the service comparison that CI runs. It follows "MariaDB with a replica" in qdisk-setup(7). TAP.
 here=$(dirname "$0")
 # shellcheck source=tests/lib/rig/tap.sh
 . "$here/../../../lib/rig/tap.sh"
