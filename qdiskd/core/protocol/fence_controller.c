@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Leave a fencing to Pacemaker's controller where it has quorum.
+/* Leave a fencing to Pacemaker's controller where it has quorum, or will have it once the node is off.
  *
  * A request of qdiskd would bypass the scheduler, which notifies the clones, and could reset a node that
  * is booting after the controller's request. See doc/protocol.txt, "Fencing through Pacemaker". */
