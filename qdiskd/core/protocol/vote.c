@@ -452,12 +452,25 @@ static bool grant_needs_read(const struct qd_state *s, const struct qd_input *in
 	return !qd_guard_granted(&s->guard, in->now_ms) && vote_wanted(s, in->now_ms);
 }
 
+/* Return true if this step is an occasion to repeat a withdrawal. That follows each write, so that the quorum
+ * device stays alive. A daemon without the disk writes nothing, and its first withdrawal may precede the
+ * registration. Until one is accepted, the guard assumes a vote of the predecessor, and kills a corosync that
+ * stalls. A vote that still gives quorum is left to expire, because this daemon may be about to renew it. */
+static bool withdrawal_is_due(const struct qd_state *s, const struct qd_input *in)
+{
+	if (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK)
+		return true;
+	if (in->event == QD_INPUT_CYCLE && s->own.first_block_waits)
+		return true;
+	return in->tick && s->liveness.msg.disk_failed && s->guard.counted.any &&
+	       !qd_guard_quorate_by_device(&s->guard, &s->params);
+}
+
 void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
 {
 	enum qd_vote vote = QD_VOTE_NONE;
 	enum qd_vote_reason reason =
 		s->stop.unregister_sent ? QD_REASON_STOPPING : QD_REASON_NOT_CONNECTED;
-	bool again;
 
 	if (cs_usable(&s->cs) && s->cs.ring.seq != 0 && !s->stop.unregister_sent)
 		vote = choose_with_outage_mode(s, in, &reason);
@@ -477,11 +490,7 @@ void vote_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	if (vote == QD_VOTE_CAST) {
 		vote_request(s, /* cast */ true, in->now_ms, out);
 	} else if (vote == QD_VOTE_WITHDRAWN) {
-		/* Withdraw immediately, and repeat it in each cycle so that the quorum device
-		 * stays alive. */
-		again = (in->event == QD_INPUT_WRITTEN && in->wrote == QD_IO_OK) ||
-			(in->event == QD_INPUT_CYCLE && s->own.first_block_waits);
-		if (s->guard.vote.cast || sync_answer_pending(s) || again)
+		if (s->guard.vote.cast || sync_answer_pending(s) || withdrawal_is_due(s, in))
 			vote_request(s, /* cast */ false, in->now_ms, out);
 		s->vote.hold_since_ms = 0;
 	}
