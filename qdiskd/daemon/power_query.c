@@ -92,7 +92,7 @@ void power_queries_expire(struct daemon *d)
 	const struct qd_state *s = &d->engine.state;
 
 	for_each_node (id, s->params.nodes) {
-		if (!qd_has(s->cs.members, id) || qd_peer_being_fenced(&s->peer[id - 1]))
+		if (!qd_power_matters(s, id))
 			fence_helper_cancel(&d->power_query[id - 1].helper, &d->runner);
 	}
 }

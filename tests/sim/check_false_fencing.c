@@ -215,14 +215,25 @@ static bool wins_without_disk(const struct sim_world *w, const struct sim_node *
 	       w->now - by->heartbeat_start >= sim_drifted(w, verdict + delay);
 }
 
+/* How long the answer "off" may replace a round, with a margin for the clock's drift. */
+#define PROOF_LASTS_US 6000000u
+
 void sim_check_fencing_without_disk(struct sim_world *w, const struct sim_node *by,
 				    const struct sim_node *victim)
 {
 	const struct qd_state *s = &by->d.engine.state;
+	const struct sim_power_query *query = &by->power_query[victim->id];
+	const bool reported_off = query->off_at && w->now < query->off_at + PROOF_LASTS_US;
 
 	if (s->self.has_heartbeat && !s->self.heartbeat_lapsed)
 		return;
-	sim_fail_unless(w, EXCEPTION(race_won, wins_without_disk(w, by, victim)),
+
+	/* A machine that has just been reported as off needs no round. */
+	if (reported_off && !query->was_on)
+		return;
+	sim_fail_unless(w,
+			EXCEPTION(race_won, wins_without_disk(w, by, victim)) |
+				EXCEPTION(false_success, reported_off),
 			"no-false-fencing", victim->id,
 			"is fenced by a node without the disk that may not do so");
 }

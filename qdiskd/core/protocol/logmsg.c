@@ -138,6 +138,7 @@ const char *qd_fence_reason_text(enum qd_fence_reason reason)
 			"it was absent, and its unreadable slot blocked the vote",
 		[QD_FENCE_REASON_RACE] = "both it and the quorum disk were unreachable",
 		[QD_FENCE_REASON_LOST] = "it left the membership, and might have kept its services",
+		[QD_FENCE_REASON_OFF] = "it was off, and its slot blocked the vote",
 	};
 
 	return reason < sizeof(texts) / sizeof(texts[0]) ? texts[reason] : "unknown";

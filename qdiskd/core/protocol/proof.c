@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
-/* Proofs of death, which end corosync's wait for a member.
+/* Proofs of death, which end the waits for a silent node.
  *
  * Corosync waits token + consensus for a silent member, because it may only be paused. Two things show
  * that it is not:
@@ -8,7 +8,10 @@
  *   - its corosync has died, as its own qdiskd writes, and no new one has started.
  * A lost carrier is no proof, because the cable may be plugged in again.
  *
- * A proof replaces only the wait. The node is fenced as after any other loss, the vote still follows
+ * A recent answer "off" also shows that an absent node is in no majority, and sends no request. It therefore
+ * ends the waits of outage mode for that node to fence first; see race_order.c.
+ *
+ * A proof replaces only a wait. The node is fenced as after any other loss, the vote still follows
  * that fencing where qdiskd/core/protocol/fence_first.c demands it, and the vote guard knows nothing of
  * proofs. This file decides when the devices are asked, what counts, and which node ends the wait. */
 #include "internal.h"
@@ -119,8 +122,8 @@ static bool query_stands(const struct qd_state *s, uint32_t id)
 	const struct qd_peer_proof *p = &s->proofs.peer[id - 1];
 	const struct qd_peer *m = peer_of(s, id);
 
-	return p->asked_incarnation && p->asked_incarnation == m->block.incarnation &&
-	       m->readable && p->sign_ms == last_sign_ms(m);
+	return p->asked && p->asked_incarnation == m->block.incarnation &&
+	       (m->readable || disk_is_lost(s)) && p->sign_ms == last_sign_ms(m);
 }
 
 /* Return when a peer that misses its heartbeats has also had the time to answer the call. */
@@ -145,7 +148,7 @@ static bool is_silent(const struct qd_state *s, uint32_t id, uint64_t now_ms)
 static bool is_reported_off(const struct qd_state *s, uint32_t id)
 {
 	return s->proofs.peer[id - 1].says_off && query_stands(s, id) &&
-	       !peer_still_writes(s, peer_of(s, id));
+	       (!peer_still_writes(s, peer_of(s, id)) || disk_is_lost(s));
 }
 
 bool qd_proven_off(const struct qd_state *s, uint32_t id)
@@ -164,18 +167,36 @@ bool qd_devices_give_proof(const struct qd_state *s, uint32_t id)
 	       qd_has(s->proofs.reported_on & ~s->proofs.refuted & ~s->distrusted, id);
 }
 
-/* Ask once in each silence, as far as the limit on logins allows. */
+qd_mask proof_off_now(const struct qd_state *s)
+{
+	qd_mask nodes = 0;
+
+	for_each_node (id, s->proofs.recent & peers(s) & ~s->cs.members)
+		nodes |= is_reported_off(s, id) && qd_devices_give_proof(s, id) ? qd_bit(id) : 0;
+	return nodes;
+}
+
+bool qd_power_matters(const struct qd_state *s, uint32_t id)
+{
+	if (qd_peer_being_fenced(peer_of(s, id)))
+		return false;
+	return qd_has(s->cs.members | qd_outage_blockers(s), id) || qd_needs_first_hand_news(s, id);
+}
+
+/* Ask, as far as the limit on logins allows. */
 static void devices_ask(struct qd_state *s, uint32_t id, uint64_t now_ms, struct qd_actions *out)
 {
 	struct qd_peer_proof *p = &s->proofs.peer[id - 1];
 	const struct qd_peer *m = peer_of(s, id);
 
-	if (query_stands(s, id) || !qd_devices_give_proof(s, id))
+	if (!qd_devices_give_proof(s, id))
 		return;
 
 	/* A fencing explains the silence, and needs the device. */
 	if (qd_peer_being_fenced(m) || m->op.caller_ms || peer_reported_as_fenced(m))
 		return;
+	p->asked = true;
+	p->asked_blindly = disk_is_lost(s);
 	p->asked_incarnation = m->block.incarnation;
 	p->asked_seq = m->block.ext.heartbeat_seq;
 	p->sign_ms = last_sign_ms(m);
@@ -192,8 +213,15 @@ static void devices_ask(struct qd_state *s, uint32_t id, uint64_t now_ms, struct
 	action_add(out, QD_ACT_ASK_POWER)->node = id;
 }
 
-void proof_hear(struct qd_state *s, const struct qd_power_report *report, struct qd_actions *out)
+/* Return true if the peer is known to be running. Without the disk, only corosync shows that. */
+static bool is_running(const struct qd_state *s, uint32_t id)
 {
+	return disk_is_lost(s) ? qd_has(s->cs.members, id) : peer_still_writes(s, peer_of(s, id));
+}
+
+void proof_hear(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	const struct qd_power_report *report = &in->power;
 	const uint32_t id = report->node;
 	struct qd_peer_proof *p;
 
@@ -201,7 +229,7 @@ void proof_hear(struct qd_state *s, const struct qd_power_report *report, struct
 		return;
 	p = &s->proofs.peer[id - 1];
 	if (report->by_test) {
-		const bool runs = peer_still_writes(s, peer_of(s, id));
+		const bool runs = is_running(s, id);
 
 		s->proofs.reported_on &= ~qd_bit(id);
 		s->proofs.reported_on |= runs && report->power == QD_POWER_ON ? qd_bit(id) : 0;
@@ -213,6 +241,8 @@ void proof_hear(struct qd_state *s, const struct qd_power_report *report, struct
 	if (report->power != QD_POWER_UNKNOWN)
 		p->debt_until_ms -= UNANSWERED_COST_MS - ANSWERED_COST_MS;
 	p->says_off = report->power == QD_POWER_OFF;
+	p->answered_ms = in->now_ms;
+	s->proofs.recent |= qd_bit(id);
 	out->want_immediate_cycle |= p->says_off;
 }
 
@@ -223,7 +253,7 @@ static void answer_check(struct qd_state *s, uint32_t id, struct qd_actions *out
 	struct qd_peer_proof *p = &s->proofs.peer[id - 1];
 	const struct qd_block *b = &peer_of(s, id)->block;
 
-	if (!p->says_off || b->incarnation != p->asked_incarnation ||
+	if (!p->says_off || p->asked_blindly || b->incarnation != p->asked_incarnation ||
 	    b->ext.heartbeat_seq <= p->asked_seq + 2)
 		return;
 	p->says_off = false;
@@ -231,7 +261,39 @@ static void answer_check(struct qd_state *s, uint32_t id, struct qd_actions *out
 	logmsg_add(out, QD_LOGMSG_POWER_REFUTED, id, 0, 0);
 }
 
-/* ---- Ending the wait ---- */
+/* ---- Absent nodes ---- */
+
+/* Return the absent nodes that outage mode waits for, and that may be off. */
+static qd_mask silent_rivals(const struct qd_state *s, uint64_t now_ms)
+{
+	qd_mask nodes = 0;
+
+	if (disk_is_lost(s))
+		return s->outage.race.rivals;
+	if (s->starting.awaited || s->master_count || qd_fencing_suspended(s, now_ms) ||
+	    qd_lowest(s->cs.members) != s->params.node_id)
+		return 0;
+	for_each_node (id, qd_outage_blockers(s))
+		nodes |= peer_of(s, id)->dead ? qd_bit(id) : 0;
+	return nodes;
+}
+
+/* A machine may boot without the disk, unseen, so the answer "off" is renewed when it has grown old. Any
+ * other answer stands for the whole silence. */
+static void absent_nodes_ask(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
+{
+	for_each_node (id, s->proofs.recent) {
+		if (in->now_ms >= s->proofs.peer[id - 1].answered_ms + JUST_BOOTED_MS)
+			s->proofs.recent &= ~qd_bit(id);
+	}
+	for_each_node (id, silent_rivals(s, in->now_ms) & ~in->probe.progress.pending) {
+		if (!query_stands(s, id) ||
+		    (s->proofs.peer[id - 1].says_off && !qd_has(s->proofs.recent, id)))
+			devices_ask(s, id, in->now_ms, out);
+	}
+}
+
+/* ---- Ending corosync's wait ---- */
 
 /* The other members, by what this node knows of them. */
 struct members {
@@ -364,8 +426,10 @@ static void members_judge(struct qd_state *s, const struct qd_input *in, struct 
 		wait_resume(s, out);
 	if (!in_charge || ended)
 		return;
-	for_each_node (id, all.silent & ~in->probe.progress.pending)
-		devices_ask(s, id, in->now_ms, out);
+	for_each_node (id, all.silent & ~in->probe.progress.pending) {
+		if (!query_stands(s, id))
+			devices_ask(s, id, in->now_ms, out);
+	}
 	for_each_node (id, all.exited)
 		out->want_immediate_cycle |= corosync_proof_is_near(s, id, in->now_ms);
 	if (proven && read_is_fresh(s, in))
@@ -402,4 +466,5 @@ void proof_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	if (in->event == QD_INPUT_CYCLE)
 		peers_follow(s, out);
 	members_judge(s, in, out);
+	absent_nodes_ask(s, in, out);
 }
