@@ -46,13 +46,14 @@ bool qd_in_outage_mode(const struct qd_state *s)
  * The flag keeps every minority from voting until this node has been fenced. A node therefore sets it
  * only under a grant, so that it cannot stop a partition that is quorate. A node outside a majority
  * keeps it only while a majority of flagged nodes may exist. Otherwise the last two nodes would block
- * each other in a partition, which the disk can decide. */
+ * each other in a partition, which the disk can decide. A node whose corosync has exited is in no majority,
+ * and so keeps no survivor waiting. */
 static bool announces_majority(const struct qd_state *s, const struct qd_input *in)
 {
 	const qd_mask members = s->cs.members;
 
 	if (!cs_usable(&s->cs))
-		return s->guard.outage.announced;
+		return s->guard.outage.announced && !s->cs.process_exited;
 	if (!is_majority(s, members))
 		return s->guard.outage.announced && is_majority(s, qd_outage_blockers(s));
 	return s->guard.outage.announced || qd_guard_granted(&s->guard, in->now_ms);

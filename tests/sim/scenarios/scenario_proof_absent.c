@@ -85,6 +85,23 @@ SCENARIO(answer_off_without_the_disk_is_not_refuted_by_older_heartbeats)
 
 /* ---- Larger clusters ---- */
 
+SCENARIO(last_node_carries_on_when_corosync_crashes_on_all_others)
+{
+	for (uint32_t i = 0; i < 16; i++) {
+		const uint32_t nodes = 3 + i / 8;
+		const struct sim_node *last =
+			cluster_start(w, setup_of(nodes, i & 2, i & 4), i % 2 ? 1 : nodes);
+
+		for_each_node (id, last->d.params.nodes & ~qd_bit(last->id))
+			sim_corosync_stop(w, sim_by_id(w, id), /* clean */ false);
+		for (uint32_t ms = 0; ms < 2 * TAKEOVER_MS; ms += 100) {
+			sim_stage_wait(w, 100);
+			EXPECT(last->pacemaker.serves, "the services have stopped");
+		}
+		EXPECT(sim_may_serve(w, last), "the last node has not fenced the others");
+	}
+}
+
 /* The first node has lost its power cords, or its only cable, and either takes its BMC with it. */
 SCENARIO(last_node_switches_on_a_node_that_is_off_although_another_cannot_be_fenced)
 {
