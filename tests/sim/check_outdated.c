@@ -22,6 +22,7 @@ void sim_last_quorate_reported(struct sim_world *w, struct sim_node *n)
 	if (!n->co.reported_quorate)
 		return;
 	n->was_quorate = true;
+	n->ended_abruptly = false;
 	w->check.last.rounds = w->check.last.cycled = 0;
 	for_each_node (id, n->co.reported_view)
 		w->check.last.quorate_at[id] = w->now;

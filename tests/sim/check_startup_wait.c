@@ -60,6 +60,12 @@ static void slot_was_read(const struct sim_node *n, const struct qd_slot *slot,
 
 void sim_absences_track(struct sim_node *n)
 {
+	const struct qd_engine *e = &n->d.engine;
+	const struct qd_slot *own = &e->slots[n->id - 1];
+
+	if (e->read_io == QD_IO_OK && own->result == QD_SLOT_OK &&
+	    e->state.self.heartbeat_seq <= 1 && own->block.incarnation != e->state.self.incarnation)
+		n->ended_abruptly = !(own->block.ext.flags & QD_EXT_LEAVING);
 	for_each_node (id, n->d.params.nodes) {
 		const struct qd_slot *slot = &n->d.engine.slots[id - 1];
 
@@ -73,13 +79,15 @@ void sim_absences_track(struct sim_node *n)
 }
 
 /* Return true if a starting partition must still wait for this absent node. */
-static bool is_spared(const struct sim_world *w, const struct sim_absence *a)
+static bool is_spared(const struct sim_world *w, const struct sim_node *n,
+		      const struct sim_absence *a)
 {
 	const uint32_t delay_ms = w->setup.startup_fence_delay_ms;
 
 	if (a->confirmed_at >= a->since || a->acknowledged)
 		return false;
-	if (a->on_purpose || delay_ms == QD_NEVER || w->setup.startup == QD_STARTUP_FORBIDS_FENCING)
+	if ((a->on_purpose && !n->ended_abruptly) || delay_ms == QD_NEVER ||
+	    w->setup.startup == QD_STARTUP_FORBIDS_FENCING)
 		return true;
 	return w->now - a->since < sim_drifted(w, 1000 * (uint64_t)delay_ms);
 }
@@ -94,7 +102,7 @@ void sim_check_startup_wait(struct sim_world *w, const struct sim_node *n, const
 	if (qd_is_majority(members, nodes) || sim_partition_was_quorate(w, n))
 		return;
 	for_each_node (id, nodes & ~members) {
-		if (is_spared(w, &n->absence[id]))
+		if (is_spared(w, n, &n->absence[id]))
 			sim_fail_unless(w, EXCEPTION(cman_peer, n->absence[id].ran_cman),
 					"no-early-start", n->id, what);
 	}

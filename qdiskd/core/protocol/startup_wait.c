@@ -59,6 +59,15 @@ static qd_mask members_to_record(const struct qd_state *s, qd_mask recorded)
 	return recorded & cs->view;
 }
 
+/* The first block that a daemon finds in its slot is the last one of its predecessor. */
+static void crash_note(struct qd_state *s, const struct qd_slot *own)
+{
+	if (!s->self.heartbeat_seq)
+		s->starting.crashed = own->result == QD_SLOT_OK && own->block.has_ext &&
+				      own->block.incarnation &&
+				      !(own->block.ext.flags & QD_EXT_LEAVING);
+}
+
 /* A change counts only once it is on the disk. A node whose writes fail would otherwise run ahead of
  * the generations of the others, and its outdated record would win when it can write again. */
 void last_quorate_update(struct qd_state *s, const struct qd_input *in)
@@ -66,6 +75,7 @@ void last_quorate_update(struct qd_state *s, const struct qd_input *in)
 	struct qd_last_quorate *newest = &s->starting.newest;
 	qd_mask members;
 
+	crash_note(s, &in->slots[s->params.node_id - 1]);
 	if (s->own.completed)
 		record_merge(newest, s->own.block.ext.last_quorate);
 	for_each_node (id, s->params.nodes) {
@@ -126,7 +136,8 @@ static bool may_be_down_on_purpose(const struct qd_peer *m)
 	return !m->slot_read || peer_has_shut_down(m);
 }
 
-/* Return the absent nodes for which only their arrival or the administrator ends the wait. */
+/* Return the absent nodes for which only their arrival or the administrator ends the wait. A node that ran
+ * last and has crashed has no administrator at hand, and its services must come back. */
 static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_input *in,
 				    qd_mask absent)
 {
@@ -135,6 +146,8 @@ static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_in
 	if (s->params.startup_fence_delay_ms == QD_NEVER ||
 	    in->fencing.startup == QD_STARTUP_FORBIDS_FENCING)
 		return absent;
+	if (s->starting.crashed && qd_has(s->starting.newest.members, s->params.node_id))
+		return 0;
 	for_each_node (id, absent)
 		nodes |= may_be_down_on_purpose(peer_of(s, id)) ? qd_bit(id) : 0;
 	return nodes;
@@ -207,6 +220,7 @@ static void quorum_track(struct qd_state *s, const struct qd_input *in)
 {
 	if (!pacemaker_starts_without_majority(s, in)) {
 		s->starting.was_quorate |= s->cs.connected && s->cs.quorate;
+		s->starting.crashed &= !s->starting.was_quorate;
 	} else if (s->starting.was_quorate) {
 		s->starting.was_quorate = false;
 		absences_end(s, peers(s));

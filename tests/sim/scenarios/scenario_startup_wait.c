@@ -275,3 +275,37 @@ SCENARIO(node_without_the_disk_does_not_fence_a_peer_of_its_previous_corosync)
 	w->node[0].error_per_mille = 1000;
 	node_1_waits(w, DELAY_MS);
 }
+
+/* Its peers are stopped for maintenance. The second crash comes during the wait. */
+SCENARIO(last_node_that_crashes_waits_only_for_the_delay)
+{
+	for (uint32_t i = 0; i < 6; i++) {
+		struct sim_setup s = setup_of(2 + i / 2);
+
+		s.no_hold = true;
+		sim_stage(w, s);
+		for (uint32_t other = s.nodes; other-- > 1;)
+			stop(w, &w->node[other]);
+		for (uint32_t crashes = 0; crashes <= i % 2; crashes++) {
+			sim_power_off(w, &w->node[0], "crashes");
+			sim_boot(w, &w->node[0]);
+			node_1_waits(w, DELAY_MS - 5000);
+		}
+		w->node[0].pacemaker = (struct sim_pacemaker){ .runs = true,
+							       .device_works = true,
+							       .operation_ms = 1000 };
+		sim_stage_wait(w, 60000);
+		EXPECT(sim_may_serve(w, &w->node[0]), "the services cannot start");
+	}
+}
+
+/* Its data is older than that of the node that was stopped last. */
+SCENARIO(node_that_crashed_before_its_peer_was_stopped_waits_without_limit)
+{
+	sim_stage(w, setup_of(2));
+	sim_power_off(w, &w->node[0], "crashes");
+	sim_stage_wait(w, 30000);
+	stop(w, &w->node[1]);
+	sim_boot(w, &w->node[0]);
+	node_1_waits(w, 3 * DELAY_MS);
+}
