@@ -162,7 +162,8 @@ struct qd_fence_means {
 	qd_mask spared;		/* with `joined`: the nodes that it shows as cleanly stopped */
 	bool manages_nothing;	/* it manages no resource, so its scheduler fences no node */
 	uint32_t dc;		/* the ID of its DC; 0 if that is unknown */
-	qd_mask unclean;	/* the nodes that the controller does not know to be down */
+	bool lacks_quorum; /* that DC has no quorum, so the whole partition counts as without */
+	qd_mask unclean;   /* the nodes that the controller does not know to be down */
 };
 
 /** What Pacemaker's fencer can report about a node, regardless of the requester. */

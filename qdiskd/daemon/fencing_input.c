@@ -115,6 +115,7 @@ static struct qd_fence_means means_of(const struct daemon *d)
 		.controller_fences = pacemaker_may_run(d),
 		.manages_nothing = cluster->manages_nothing,
 		.dc = cluster->dc,
+		.lacks_quorum = cluster->dc && !cluster->quorate,
 		.unclean = cluster->nodes.unclean,
 	};
 

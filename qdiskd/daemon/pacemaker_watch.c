@@ -337,6 +337,7 @@ void pacemaker_watch_tick(struct daemon *d)
 {
 	struct pacemaker_watch *w = &d->pacemaker;
 	const qd_mask exited = d->engine.state.proofs.exited;
+	const qd_mask voters = d->engine.state.elect.quorate_set;
 	const uint64_t now_ms = daemon_now_ms();
 
 	if ((w->members != d->cs_state.members || (exited & ~w->exited)) &&
@@ -344,8 +345,13 @@ void pacemaker_watch_tick(struct daemon *d)
 		change_record(w, now_ms);
 		w->superseded = true;
 	}
+
+	/* Pacemaker's quorum is that of its DC, which may have lost or regained its vote. */
+	if (w->voters != voters && w->survey.state == SURVEY_RUNNING)
+		w->changed_ms = now_ms;
 	w->members = d->cs_state.members;
 	w->exited = exited;
+	w->voters = voters;
 	if (!w->helper.running && survey_due(w, now_ms))
 		survey_start(d, now_ms);
 }

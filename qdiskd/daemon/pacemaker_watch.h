@@ -33,6 +33,7 @@ struct pacemaker_watch {
 	uint64_t moved_ms;   /* when a survey last found that nodes or services had changed */
 	qd_mask members;     /* corosync's members at that time */
 	qd_mask exited;	     /* qd_proofs.exited as last examined */
+	qd_mask voters;	     /* likewise the quorate set, if this node is master */
 	bool watching;	     /* inotify reports changes of the CIB file */
 	bool missing_logged; /* the lack of that watch has been logged */
 	bool on_proxmox;     /* this is a node of Proxmox VE, so the surveys report its guests */

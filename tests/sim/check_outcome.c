@@ -78,7 +78,7 @@ void sim_standing_update(const struct sim_world *w, struct sim_node *n)
 
 bool sim_may_serve(const struct sim_world *w, const struct sim_node *n)
 {
-	return n->co.reported_quorate && !sim_unclean_nodes(n) && has_membership(w, n);
+	return sim_pacemaker_has_quorum(n) && !sim_unclean_nodes(n) && has_membership(w, n);
 }
 
 /* Outage mode gives a minority no vote while it sees another node running. */
@@ -125,32 +125,15 @@ static const struct sim_node *waiting_node(const struct sim_world *w)
 	return found;
 }
 
-/* Return true if `n` is quorate, but the DC of its partition lacks the disk, the vote and quorum. */
-static bool dc_lacks_quorum(struct sim_world *w, const struct sim_node *n)
-{
-	for_each_node (id, n->co.reported_quorate ? n->co.members : 0) {
-		const struct sim_node *member = sim_by_id(w, id);
-
-		if (sim_is_dc(w, member))
-			return !has_disk(w, member) && !member->co.cast &&
-			       !member->co.reported_quorate;
-	}
-	return false;
-}
-
-/* The time that such a DC has wasted is not charged to the partition that takes over after it. */
 void sim_check_takeover(struct sim_world *w)
 {
 	const struct sim_node *n = waiting_node(w);
-	const bool dc_blocks = n && !sim_has_one_fault(w) && dc_lacks_quorum(w, n);
 
-	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by ||
-	    (w->goal.dc_blocks && !dc_blocks))
+	if (!n || w->now < w->goal.last_stage_at || w->goal.settled_by)
 		w->goal.waits_since = w->now;
-	w->goal.dc_blocks = dc_blocks;
 	if (n && w->now - w->goal.waits_since > TAKEOVER_US)
-		sim_fail_unless(w, EXCEPTION(inquorate_dc, dc_blocks), "eventual-takeover", n->id,
-				"could fence and take over, but keeps waiting");
+		sim_fail(w, "eventual-takeover", n->id,
+			 "could fence and take over, but keeps waiting");
 }
 
 bool sim_outcome_is_open(const struct sim_world *w)

@@ -47,7 +47,6 @@
 	X(unseen_majority)    \
 	X(dead_requester)     \
 	X(late_rejoin)        \
-	X(inquorate_dc)       \
 	X(forgotten_wait)
 
 #define SIM_EXCEPTION_ENUM(name) SIM_X_##name,

@@ -714,6 +714,9 @@ struct qd_pacemaker_facts sim_pacemaker_facts(const struct sim_world *w, const s
 void sim_pacemaker_leaves(struct sim_world *w, struct sim_node *n);
 /** Return true if the Pacemaker of `n` is the one that decides for its partition. */
 bool sim_is_dc(struct sim_world *w, const struct sim_node *n);
+
+/** Return true if the node's Pacemaker has quorum. It takes that from its DC, not from the local corosync. */
+bool sim_pacemaker_has_quorum(const struct sim_node *n);
 /** Return true if the DC of `n` waits for a fencing. It then starts nothing, even if the target is back. */
 bool sim_transition_awaits_fencing(struct sim_world *w, const struct sim_node *n);
 /** Return the nodes that the Pacemaker of `n` must fence before it starts a service. */

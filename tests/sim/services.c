@@ -10,7 +10,7 @@
 
 static bool stops_services(const struct sim_node *n)
 {
-	return !n->pacemaker.freezes && n->co.up && !n->frozen && !n->co.reported_quorate;
+	return !n->pacemaker.freezes && n->co.up && !n->frozen && !sim_pacemaker_has_quorum(n);
 }
 
 /* Return true if the disk could not show `n` that `host` has outlived the last success of its device. */

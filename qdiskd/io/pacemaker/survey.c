@@ -42,7 +42,8 @@
 	X(has_dates) \
 	X(recovery) \
 	X(cluster.dc) \
-	X(cluster.manages_nothing)
+	X(cluster.manages_nothing) \
+	X(cluster.quorate)
 /* clang-format on */
 
 void survey_format(const struct survey *survey, char *ret_text, size_t size)

@@ -151,24 +151,6 @@ SCENARIO(known_fault_node_that_rejoins_just_before_its_power_loss_is_fenced_twic
 	sim_expect_violation(w, "fenced-once");
 }
 
-/* ---- eventual-takeover ---- */
-
-/* Node 2 loses the disk and restarts its daemon, which therefore does not vote. Node 1 is then cut off. Node 3
- * becomes master and quorate, but node 2 is the DC and has no quorum, so Pacemaker never fences node 1. */
-SCENARIO(known_fault_dc_without_the_disk_blocks_the_takeover)
-{
-	struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ false);
-
-	s.refused = EXCEPTION(inquorate_dc, true);
-	sim_real_stage(w, s);
-	w->node[1].hang_until = SIM_NEVER;
-	sim_daemon_kill(w, &w->node[1]);
-	sim_daemon_start(w, &w->node[1]);
-	plug(w, qd_bit(1), 1);
-	sim_stage_wait(w, 500000);
-	sim_expect_violation(w, "eventual-takeover");
-}
-
 /* ---- members-agree ---- */
 
 /* Four nodes lose carrier and split into halves, so they wait for the network. The daemon of node 2 restarts,
