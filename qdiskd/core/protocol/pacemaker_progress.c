@@ -48,19 +48,20 @@ static uint32_t limit_ms(const struct qd_pacemaker_facts *facts)
 
 /* Return true if no agent was fencing any of these nodes when the fencer last answered.
  *
- * If a request has queued behind another use of the device, Pacemaker reports a timeout while the agent
- * still runs. After a failure that may be such a timeout, the answer therefore proves nothing for as
- * long as an operation may take. */
+ * The fencer kills an agent at its timeout, and gives up a request at 1.2 times that. If the request has
+ * queued behind another use of the device, its agent may still run then. After a failure that comes nearly
+ * so late, the answer therefore proves nothing for as long as an operation may take. */
 static bool agents_are_idle(const struct qd_state *s, const struct qd_pacemaker_facts *facts,
 			    qd_mask nodes)
 {
+	const uint64_t late_ms = (uint64_t)facts->timeout_ms * 7 / 6;
+
 	for_each_node (id, nodes) {
 		const struct qd_fence_report *failure = &peer_of(s, id)->news.failed;
 		const uint64_t failed_ms = failure->heard_ms;
-		const bool timed_out =
-			failed_ms && failed_ms - failure->began_after_ms >= facts->timeout_ms;
+		const bool given_up = failed_ms && failed_ms - failure->began_after_ms >= late_ms;
 
-		if (timed_out && facts->fencer.read_ms < failed_ms + limit_ms(facts))
+		if (given_up && facts->fencer.read_ms < failed_ms + limit_ms(facts))
 			return false;
 	}
 	return !(facts->fencer.pending & nodes);
