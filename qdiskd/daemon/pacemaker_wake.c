@@ -3,7 +3,9 @@
  *
  * A DC that gains quorum gives further nodes five seconds to join before it runs the scheduler. Any
  * update of a node attribute ends that wait. Each node makes one, because the members gain quorum one
- * after the other, and only an update that follows the DC's has an effect. */
+ * after the other, and only an update that follows the DC's has an effect.
+ *
+ * The update also makes a controller that has given up its fencing try again, which a renewed turn needs. */
 #include "pacemaker_wake.h"
 
 #include <syslog.h>
@@ -51,6 +53,8 @@ void pacemaker_wake_update(struct daemon *d)
 
 	lapse_update(w, s);
 	w->wanted |= s->fence_first.waits && !s->cs.quorate;
+	w->wanted |= s->turn.renewed && !w->renewed;
+	w->renewed = s->turn.renewed;
 	if (!(w->wanted || w->lapsed) || !s->cs.quorate || w->helper.running)
 		return;
 	w->wanted = w->lapsed = false;

@@ -12,6 +12,7 @@ struct pacemaker_wake {
 	struct fence_helper helper;
 	bool wanted;	 /* the vote has waited for a fencing since this node was last quorate */
 	bool lapsed;	 /* quorum was lost together with a node, and none has joined since */
+	bool renewed;	 /* qd_turn.renewed as last examined */
 	qd_mask members; /* the last quorate view, less the nodes lost since; 0 once one has joined */
 };
 

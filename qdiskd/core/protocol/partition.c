@@ -436,12 +436,18 @@ uint32_t partition_reach(const struct qd_state *s)
 	       (nodes_with(s, own, QD_EXT_GATEWAY_ANSWERS) ? QD_EXT_GATEWAY_ANSWERS : 0u);
 }
 
+bool partition_serves_clients(const struct qd_state *s)
+{
+	return keeps_services(s, s->cs.members & (s->up | qd_bit(s->params.node_id)),
+			      /* can_fence */ true);
+}
+
 qd_mask partition_rivals(const struct qd_state *s)
 {
 	return partitions_with(s, QD_EXT_ACTIVE | QD_EXT_FENCING_FAILS);
 }
 
-uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool freezes)
+uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool to_any)
 {
 	const qd_mask own = s->cs.members & (s->up | qd_bit(s->params.node_id));
 	const qd_mask serving = partitions_with(s, QD_EXT_SERVING),
@@ -466,14 +472,14 @@ uint32_t partition_next_turn(const struct qd_state *s, qd_mask candidates, bool 
 
 	/* The other side has already lost a node, so only services that are out of reach justify more
 	 * resets. */
-	if (s->partition.has_fenced && keeps_services(s, own, /* can_fence */ true))
+	if (s->partition.has_fenced && partition_serves_clients(s))
 		return 0;
 	if (s->partition.has_fenced)
 		candidates &= partitions_with_device(s) & ~serving;
 
 	/* Pacemaker starts no service while a node is unfenced. Services that the loss of quorum
 	 * stops would thus be lost if the other partition could not fence either. */
-	id = best_candidate(s, candidates & waiting, /* must_fence */ serves && !freezes, &best);
+	id = best_candidate(s, candidates & waiting, /* must_fence */ serves && !to_any, &best);
 	if (id || serves)
 		return id;
 

@@ -10,7 +10,8 @@
  *   3. The master names a successor and steps down.
  *
  * Once an operation has succeeded, even in step 2, the partition casts the vote, and only a failure ends
- * its turn. A partition that could not fence because its network was away gets its turn back; see
+ * its turn. A partition that serves its clients, and whose fence device was silent, tries once more when the
+ * devices answer. A partition that could not fence because its network was away gets its turn back; see
  * used_turn.c. No turn begins while no node has a network; see network_wait.c. Like the ranking, this
  * file only affects who is elected and when. See doc/protocol.txt, "If fencing fails". */
 #include "internal.h"
@@ -60,6 +61,18 @@ static bool pacemaker_is_done(const struct qd_input *in, uint64_t since_ms)
 	return progress->idle_ms >= since_ms || in->now_ms >= since_ms + progress->limit_ms;
 }
 
+/* Return true if an operation of Pacemaker has failed. A renewed turn counts only its own. */
+static bool pacemaker_has_failed(const struct qd_state *s, const struct qd_input *in)
+{
+	if (!s->turn.renewed)
+		return in->probe.progress.has_failed;
+	for_each_node (id, s->partition.separated) {
+		if (peer_of(s, id)->news.failed.began_after_ms >= s->turn.since_ms)
+			return true;
+	}
+	return false;
+}
+
 /* Return true if the partition must withdraw the vote. If the loss of quorum would do harm,
  * Pacemaker's first operation may finish, because its device may only be slow. Even under freeze it
  * aborts the transition, and with it the notifications that follow the fencing. */
@@ -72,7 +85,7 @@ static bool time_is_up(const struct qd_state *s, const struct qd_input *in)
 		return false;
 	if (progress->freezes && (in->fencing.plain_services || !s->cs.quorate))
 		return true;
-	return progress->has_failed || pacemaker_is_done(in, end_ms);
+	return pacemaker_has_failed(s, in) || pacemaker_is_done(in, end_ms);
 }
 
 /* Return true if the Pacemaker of some member may still have quorum. */
@@ -130,8 +143,31 @@ uint32_t turn_flags(const struct qd_state *s, const struct qd_input *in)
 static void turn_begin(struct qd_state *s, uint64_t now_ms)
 {
 	s->turn.since_ms = now_ms;
+	s->turn.lacked_device = !(partition_reach(s) & QD_EXT_CAN_FENCE);
 	for_each_node (id, s->fence_first.nodes)
 		peer_mut(s, id)->op.next_ms = 0;
+}
+
+/* Return the node whose partition has the next turn, or 0 if this one keeps it.
+ *
+ * If the device was silent, the failure may be that of a service that fences all nodes. The next partition
+ * would then reset this one on its return. Services that reach their gateway therefore get another attempt when
+ * the other side's device answers. If that fails too, plain ones are still left alone. Others give way, because
+ * they may hang until a node is fenced. */
+static uint32_t successor_find(struct qd_state *s, qd_mask unfenced, const struct qd_input *in,
+			       struct qd_actions *out)
+{
+	const bool waits = s->turn.lacked_device && !s->turn.over && partition_serves_clients(s);
+	const uint32_t id = partition_next_turn(s, unfenced, in->probe.progress.freezes && !waits);
+
+	if (!id || !waits)
+		return id;
+	if (s->turn.renewed)
+		return in->fencing.plain_services ? 0 : id;
+	logmsg_add(out, QD_LOGMSG_TURN_RENEWED, id, 0, 0);
+	s->turn.renewed = true;
+	turn_begin(s, in->now_ms);
+	return 0;
 }
 
 void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions *out)
@@ -163,7 +199,7 @@ void turn_step(struct qd_state *s, const struct qd_input *in, struct qd_actions 
 	/* The daemon's own operation always runs to its end. It starts no other one in between. */
 	if ((daemon_is_fencing(s) && !attempts_overlap(s)) || !(turn->over || time_is_up(s, in)))
 		return;
-	successor = partition_next_turn(s, unfenced, in->probe.progress.freezes);
+	successor = successor_find(s, unfenced, in, out);
 	if (successor && !turn->over)
 		logmsg_add(out, QD_LOGMSG_TURN_OVER, successor, in->now_ms - turn->since_ms, 0);
 	turn->over = successor != 0;

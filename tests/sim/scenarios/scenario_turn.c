@@ -214,7 +214,7 @@ static void last_node_reaches_devices_and_takes_over(struct sim_world *w)
 	EXPECT(sim_master(w) != last, "the node has the turn already");
 	last->group = 0;
 	last->pacemaker.device_works = true;
-	sim_stage_wait(w, QD_PROBE_PERIOD_MS + QD_TURN_MS + 2 * HANDOVER_MS);
+	sim_stage_wait(w, QD_PROBE_PERIOD_MS + 2 * QD_TURN_MS + 2 * HANDOVER_MS);
 	EXPECT(!w->node[0].on, "node 1 was not fenced");
 	expect_winner(w, last->id);
 }
@@ -223,6 +223,7 @@ static void last_node_reaches_devices_and_takes_over(struct sim_world *w)
 SCENARIO(partition_that_reaches_a_device_late_gets_its_first_turn)
 {
 	devices_are_out_of_reach(w, "ab", 1);
+	w->setup.notifies = true; /* plain services would be left alone */
 	last_node_reaches_devices_and_takes_over(w);
 }
 
@@ -759,9 +760,11 @@ SCENARIO(used_turn_comes_back_when_the_fence_device_answers)
 	}
 }
 
-SCENARIO(used_turn_stays_used_while_the_services_reach_their_gateway)
+/* Node 2 serves its clients. No device answers at first, and later only that which node 1 uses. */
+static void devices_return_to_the_idle_node(struct sim_world *w, bool notifies)
 {
 	switched_cluster_start(w, 2, /* freezes */ true);
+	w->setup.notifies = notifies;
 	for (uint32_t i = 0; i < 2; i++) {
 		w->node[i].pacemaker.device_works = false;
 		w->node[i].pacemaker.network = QD_EXT_GATEWAY_ANSWERS;
@@ -769,11 +772,24 @@ SCENARIO(used_turn_stays_used_while_the_services_reach_their_gateway)
 	w->node[1].pacemaker.serves = true;
 	sim_stage_networks(w, "ab");
 	sim_stage_wait(w, 120000);
-	EXPECT(w->node[0].d.engine.state.partition.had_turn, "node 1 has had no turn");
+	EXPECT(!handovers(w), "node 2 has given way to a side that cannot fence");
 	w->node[0].group = 0;
 	w->node[0].pacemaker.device_works = true;
 	sim_stage_wait(w, 120000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_TURN_RENEWED, 2, 1, 0) == 1,
+	       "node 2 has not tried once more");
+}
+
+SCENARIO(plain_services_that_reach_their_gateway_are_left_alone)
+{
+	devices_return_to_the_idle_node(w, /* notifies */ false);
 	EXPECT(w->node[1].on, "the services were reset");
+}
+
+SCENARIO(services_that_may_need_the_fencing_give_way_after_another_attempt)
+{
+	devices_return_to_the_idle_node(w, /* notifies */ true);
+	EXPECT(!w->node[1].on, "node 1 has not fenced");
 }
 
 /* ---- A master that loses its role during a request ---- */
@@ -792,5 +808,40 @@ SCENARIO(loser_does_not_fence_a_winner_whose_request_is_pending)
 			sim_stage_drop_score(&w->node[0]);
 		sim_stage_wait(w, 40000);
 		EXPECT(w->node[0].on && !w->node[1].on, "the wrong nodes were fenced");
+	}
+}
+
+/* ---- A service that fences all nodes, such as vCenter, is away ---- */
+
+/* Start a cluster and split it into halves, while no device answers for `away_ms`. */
+static void split_without_devices(struct sim_world *w, struct sim_setup s, uint32_t host,
+				  uint32_t away_ms)
+{
+	s.devices_in_group_0 = true;
+	sim_real_stage(w, s);
+	w->devices_return_at = w->now + 1000 * (uint64_t)away_ms;
+	for (uint32_t i = 0; i < s.nodes; i++) {
+		w->node[i].pacemaker.serves = w->node[i].id == host;
+		for (uint32_t other = s.nodes / 2; i < s.nodes / 2 && other < s.nodes; other++)
+			sim_totem_link(w, &w->node[i], &w->node[other], /* whole */ false);
+	}
+}
+
+SCENARIO(side_that_serves_wins_when_the_devices_of_both_sides_return)
+{
+	for (uint32_t i = 0; i < 48; i++) {
+		struct sim_setup s = sim_real_setup(i & 1 ? 4 : 2, /* has_cluster_conf */ i & 2);
+		const struct sim_node *host = &w->node[i & 4 ? s.nodes - 1 : 0];
+		const uint32_t away_ms = 40000 + 11000 * (i % 7);
+
+		s.freezes = i < 32;
+		s.notifies = i & 8;
+		s.agent_retry_ms = i & 16 ? 3000 : 40000;
+		split_without_devices(w, s, (uint32_t)(host - w->node) + 1, away_ms);
+		for (uint32_t ms = 0; ms < away_ms + 90000; ms += 1000) {
+			sim_stage_wait(w, 1000);
+			EXPECT(host->on && host->pacemaker.serves, "the services have stopped");
+		}
+		EXPECT(sim_may_serve(w, host), "the other side has not been fenced");
 	}
 }
