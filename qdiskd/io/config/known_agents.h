@@ -40,9 +40,9 @@ enum agent_trait {
 	/* It cuts the node off from the network, although its metadata is that of a power agent. If it
 	 * is told to stop the node too, it does not wait until the node is off. */
 	AGENT_CUTS_NETWORK = 1 << 15,
-	/* Its status is that of the machine wherever it runs, because it asks a BMC, a PDU or a cloud.
-	 * An agent for a single hypervisor reports a guest that has migrated as off, and VMware's agents
-	 * one that is suspended. */
+	/* Its status is that of the machine wherever it runs, because it asks a BMC, a PDU or a cloud,
+	 * and it never says "off" for a state that is unknown or in transition. An agent for a single
+	 * hypervisor reports a guest that has migrated as off, and VMware's agents one that is suspended. */
 	AGENT_KNOWS_POWER = 1 << 16,
 	/* It leaves the node running, in any of these ways. */
 	AGENT_ISOLATES = AGENT_USES_KEYS | AGENT_DISABLES_PORT | AGENT_CUTS_NETWORK,

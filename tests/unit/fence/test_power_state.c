@@ -77,6 +77,22 @@ TEST(only_agents_on_the_list_speak_for_the_machine, setup)
 	is(answer_of("fence_ipmilan", FENCE_STATUS_REACHABLE), QD_POWER_UNKNOWN);
 }
 
+/* Its "on" must not count either, or the status would promise a proof. */
+static void gives_no_proof(const char *agent)
+{
+	plan(&config, 2, "");
+	is(answer_of(agent, FENCE_STATUS_OFF), QD_POWER_UNKNOWN);
+	is(answer_of(agent, FENCE_STATUS_ON), QD_POWER_UNKNOWN);
+}
+
+CASE(apc_by_snmp_calls_an_unknown_outlet_off, setup, gives_no_proof("fence_apc_snmp"))
+CASE(tripplite_calls_an_unknown_outlet_off, setup, gives_no_proof("fence_tripplite_snmp"))
+CASE(ipdu_calls_an_unknown_outlet_off, setup, gives_no_proof("fence_ipdu"))
+CASE(ucs_calls_a_mismatched_blade_off, setup, gives_no_proof("fence_cisco_ucs"))
+CASE(ilo_by_ssh_calls_an_unknown_state_off, setup, gives_no_proof("fence_ilo4_ssh"))
+CASE(wti_calls_an_unknown_group_off, setup, gives_no_proof("fence_wti"))
+CASE(eaton_asks_only_one_of_several_outlets, setup, gives_no_proof("fence_eaton_snmp"))
+
 /* Give the first `count` devices of node 2's first method an agent that is on the list. */
 static void outlets_plan(const char *methods, uint32_t count)
 {
