@@ -12,7 +12,8 @@
  *
  *	fence_apc_snmp, fence_ipdu,	any answer but "on" is off, even "No Such Instance"
  *	fence_tripplite_snmp
- *	fence_cisco_ucs			so is an unknown state, and a running blade with a "mismatch"
+ *	fence_aws			after 4.17, an instance that is still "stopping" may be off
+ *	fence_cisco_ucs			an unknown state is off, and so is a blade with a "mismatch"
  *	fence_eaton_snmp		it asks only the first of several plugs
  *	fence_ilo*_ssh			any state but "enabled" is off
  *	fence_wti			a group is off unless a plug is "on", and any plug may name one
@@ -28,7 +29,6 @@ static const struct {
 	{ "external/vcenter", AGENT_POWER_PLUGIN },
 	{ "fence_aliyun", AGENT_KNOWS_POWER }, /* only "Stopped" */
 	{ "fence_apc", AGENT_KNOWS_POWER },    /* the outlet's own ON or OFF */
-	{ "fence_aws", AGENT_KNOWS_POWER },    /* only "stopped" */
 	{ "fence_aws_vpc_net", AGENT_CUTS_NETWORK },
 	{ "fence_azure_arm", AGENT_KNOWS_POWER },   /* only "stopped" and "deallocated" */
 	{ "fence_bladecenter", AGENT_KNOWS_POWER }, /* the blade's own "Off" */

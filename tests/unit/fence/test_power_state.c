@@ -62,7 +62,7 @@ static enum qd_power answer_of(const char *agent, enum fence_status status)
 TEST(only_agents_on_the_list_speak_for_the_machine, setup)
 {
 	static const char *const listed[] = { "fence_ipmilan", "/usr/sbin/fence_redfish",
-					      "fence_ilo4", "fence_aws" };
+					      "fence_ilo4", "fence_gce" };
 	static const char *const others[] = { "fence_virsh",	    "fence_xvm",
 					      "fence_vmware_soap",  "my_script",
 					      "/opt/fence_ipmilan", "fence_scsi",
@@ -92,6 +92,7 @@ CASE(ucs_calls_a_mismatched_blade_off, setup, gives_no_proof("fence_cisco_ucs"))
 CASE(ilo_by_ssh_calls_an_unknown_state_off, setup, gives_no_proof("fence_ilo4_ssh"))
 CASE(wti_calls_an_unknown_group_off, setup, gives_no_proof("fence_wti"))
 CASE(eaton_asks_only_one_of_several_outlets, setup, gives_no_proof("fence_eaton_snmp"))
+CASE(aws_may_call_a_stopping_instance_off, setup, gives_no_proof("fence_aws"))
 
 /* Give the first `count` devices of node 2's first method an agent that is on the list. */
 static void outlets_plan(const char *methods, uint32_t count)
