@@ -11,6 +11,11 @@
 /** The parameter with which fence_azure_arm cuts only the network, in both spellings. */
 #define FENCE_NETWORK_KEYS "network_fencing network-fencing"
 
+/** The parameters with which an agent reports "off" for a machine that it cannot find, or that is only
+ * cut off, in every spelling. The agents look only whether one is present, so even "false" turns it on. */
+#define FENCE_LOOSE_OFF_KEYS \
+	"missing_as_off missing-as-off missing_as-off missing-as_off " FENCE_NETWORK_KEYS
+
 /** What a successful "off" or "reboot" by an agent does to the node. */
 enum fence_effect {
 	FENCE_EFFECT_UNKNOWN, /* the agent's metadata does not say */

@@ -154,7 +154,7 @@ static enum fence_outcome device_test(struct fence_session *s, struct tested *t)
 	char error[RUNNER_TAIL + 1];
 
 	t->status = fence_agent_status(s, t->agent, t->args, error);
-	fence_power_note(s, t->agent, fence_args_cut_network(t->args), t->status);
+	fence_power_note_conf(s, t->agent, t->args, t->status);
 	switch (t->status) {
 	case FENCE_STATUS_ON:
 		return report(s, t, FENCE_SUCCEEDED, "answers, the node is on", "");

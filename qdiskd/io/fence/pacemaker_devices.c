@@ -332,10 +332,11 @@ static void power_note(const struct examination *x)
 	for (const struct device *device = x->device; device < x->device + x->count; device++) {
 		if (strcmp(device->id, "watchdog") == 0)
 			continue;
-		fence_power_note(x->s, agent_of(device), isolates(device),
-				 device->code == 0			  ? FENCE_STATUS_ON
-				 : device->code == PACEMAKER_REPORTED_OFF ? FENCE_STATUS_OFF
-									  : FENCE_STATUS_FAILED);
+		fence_power_note_cib(x->s, device->hint,
+				     device->code == 0 ? FENCE_STATUS_ON
+				     : device->code == PACEMAKER_REPORTED_OFF
+					     ? FENCE_STATUS_OFF
+					     : FENCE_STATUS_FAILED);
 	}
 }
 

@@ -11,13 +11,15 @@
 #include "io/config/known_agents.h"
 
 /* A program of the same name in another directory is somebody's script. */
-static bool speaks_for_machine(const char *agent)
+static bool speaks_for_machine(const char *agent, const char *args)
 {
 	static const char directory[] = "/usr/sbin/";
+	char value[1];
 
 	if (strncmp(agent, directory, sizeof(directory) - 1) == 0)
 		agent += sizeof(directory) - 1;
-	return !strchr(agent, '/') && agent_has_trait(agent, AGENT_KNOWS_POWER);
+	return !strchr(agent, '/') && agent_has_trait(agent, AGENT_KNOWS_POWER) &&
+	       !agent_args_get(args, FENCE_LOOSE_OFF_KEYS, value, sizeof(value));
 }
 
 bool fence_power_concerns(const char *agent, bool isolates)
@@ -26,12 +28,20 @@ bool fence_power_concerns(const char *agent, bool isolates)
 	       !agent_has_trait(agent, AGENT_INDIRECT) && !agent_has_trait(agent, AGENT_NO_EFFECT);
 }
 
-void fence_power_note(struct fence_session *s, const char *agent, bool isolates,
-		      enum fence_status status)
+void fence_power_note_conf(struct fence_session *s, const char *agent, const char *args,
+			   enum fence_status status)
 {
-	if (fence_power_concerns(agent, isolates))
-		s->power_answers |= 1u
-				    << (speaks_for_machine(agent) ? status : FENCE_STATUS_FAILED);
+	if (fence_power_concerns(agent, fence_args_cut_network(args)))
+		s->power_answers |=
+			1u << (speaks_for_machine(agent, args) ? status : FENCE_STATUS_FAILED);
+}
+
+void fence_power_note_cib(struct fence_session *s, const struct cib_device *device,
+			  enum fence_status status)
+{
+	if (!device || fence_power_concerns(device->agent, device->isolates))
+		s->power_answers |=
+			1u << (device && device->proves_off ? status : FENCE_STATUS_FAILED);
 }
 
 void fence_power_send(const struct fence_session *s)
@@ -57,13 +67,12 @@ static void method_ask(struct fence_session *s, const struct qd_fence_method *me
 	for (uint32_t i = 0; i < method->device_count && !is_not_off(s); i++) {
 		const char *agent = qd_config_text(s->task.config, method->device[i].agent);
 		const char *args = qd_config_text(s->task.config, method->device[i].args);
-		const bool isolates = fence_args_cut_network(args);
 		char error[RUNNER_TAIL + 1];
 
-		if (fence_power_concerns(agent, isolates) &&
+		if (fence_power_concerns(agent, fence_args_cut_network(args)) &&
 		    agent_args_action(args) != AGENT_ACTION_ON)
-			fence_power_note(s, agent, isolates,
-					 fence_agent_status(s, agent, args, error));
+			fence_power_note_conf(s, agent, args,
+					      fence_agent_status(s, agent, args, error));
 	}
 }
 

@@ -62,10 +62,9 @@ struct fence_session {
 	char metadata_agent[QD_NODE_NAME_LEN]; /* the agent that `metadata` describes; "" if none */
 	enum fence_source metadata_source;
 	struct clusterconf_agent metadata;
-	int metadata_status; /* the exit status of the agent when it was asked for `metadata` */
-	bool probe_assumes;  /* a device has passed the probe only because it cannot be asked */
-	unsigned
-		power_answers; /* a bit for each enum fence_status that fence_power_note() has had */
+	int metadata_status;	/* the exit status of the agent when it was asked for `metadata` */
+	bool probe_assumes;	/* a device has passed the probe only because it cannot be asked */
+	unsigned power_answers; /* a bit for each enum fence_status that has been recorded */
 	bool cib_tried, cib_valid;
 	struct cib cib;
 };
@@ -341,7 +340,8 @@ bool fence_pacemaker_has_own_devices(struct fence_session *s);
 enum fence_outcome fence_pacemaker_probe(struct fence_session *s, bool may_log_in);
 
 /** Have the local Pacemaker ask its devices for the power of the task's node within
- * task.base_timeout_ms, and record the answers with fence_power_note(). Always return FENCE_SUCCEEDED. */
+ * task.base_timeout_ms, and record the answers with fence_power_note_cib(). Always return
+ * FENCE_SUCCEEDED. */
 enum fence_outcome fence_power_of_pacemaker(struct fence_session *s);
 
 /** Carry out fence_probe_race() with Pacemaker's devices. Return true if they answer. */
@@ -441,10 +441,14 @@ bool fence_pacemaker_powers_off(struct fence_session *s, const struct cib *cib, 
 /** Return true if a device with this agent may cut the power. `isolates` is as for fence_effect_of(). */
 bool fence_power_concerns(const char *agent, bool isolates);
 
-/** Record one device's answer about the task's node. That of an agent which is not known to speak for
- * the machine counts as a failure. */
-void fence_power_note(struct fence_session *s, const char *agent, bool isolates,
-		      enum fence_status status);
+/** Record the answer of a device in cluster.conf about the task's node. It counts as a failure unless
+ * the agent, with these key=value lines, is known to speak for the machine. */
+void fence_power_note_conf(struct fence_session *s, const char *agent, const char *args,
+			   enum fence_status status);
+
+/** Do the same for a device of Pacemaker. `device` is NULL if the CIB does not have it. */
+void fence_power_note_cib(struct fence_session *s, const struct cib_device *device,
+			  enum fence_status status);
 
 /** Send the enum qd_power that follows from the recorded answers as a FENCE_MSG_RESULT. */
 void fence_power_send(const struct fence_session *s);

@@ -61,7 +61,8 @@ struct cib_device {
 	bool aptpl;    /* it has the parameter aptpl */
 	bool cycles;   /* with method=cycle, it may report a reboot while the node still runs */
 	bool has_own_actions; /* a parameter replaces its reboot, off or on */
-	bool repeats_agent;   /* an earlier device has the same agent */
+	bool proves_off; /* its agent has AGENT_KNOWS_POWER, and it has none of FENCE_LOOSE_OFF_KEYS */
+	bool repeats_agent; /* an earlier device has the same agent */
 	/* Pacemaker may restart services when a parameter of this device changes. In a cluster that
 	 * uses unfencing, a change of any fence device makes it unfence again, and restart what runs
 	 * on the unfenced nodes. It also restarts what is ordered after the device, or shares its

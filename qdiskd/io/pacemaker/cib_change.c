@@ -148,8 +148,7 @@ static bool retries_are_saved(const struct cib_primitive *p)
 void cib_retrying_devices_visit(const struct cib *cib, void (*visit)(const char *id))
 {
 	for_each_primitive (p, cib) {
-		if (is_device(p->own) && p->device &&
-		    agent_has_trait(p->device->agent, AGENT_KNOWS_POWER) && is_editable(p) &&
+		if (is_device(p->own) && p->device && p->device->proves_off && is_editable(p) &&
 		    has_static_targets(p) && !parameter(p, CIB_RETRIES)[0] && !retries_are_saved(p))
 			visit(xml_text(p->own, "id"));
 	}

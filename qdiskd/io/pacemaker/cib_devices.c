@@ -68,6 +68,21 @@ static void parameters_read(const xmlNode *e, struct cib_device *device)
 		MAX(device->status_timeout_ms, cib_longest_ms(e, "pcmk_status_timeout"));
 }
 
+static bool has_loose_off(const xmlNode *e)
+{
+	return cib_may_differ(e, FENCE_LOOSE_OFF_KEYS, /* values */ "");
+}
+
+/* A reference may lead to a parameter of any resource. */
+static bool proves_off(const struct cib_primitive *p, bool any_has_loose_off)
+{
+	if (!agent_has_trait(p->device->agent, AGENT_KNOWS_POWER))
+		return false;
+	if (cib_needs_evaluation(p->own) || cib_needs_evaluation(p->template))
+		return !any_has_loose_off;
+	return !has_loose_off(p->own) && !has_loose_off(p->template);
+}
+
 /*
  * The helpers run a device's agent as root to read its metadata, so the type must not lead to any
  * other program. Pacemaker takes its agents from /usr/sbin. The names of Linux-HA plugins are kept
@@ -147,16 +162,22 @@ static bool devices_index(struct cib *cib)
 
 int cib_devices_read(struct cib *cib)
 {
+	const bool any_has_loose_off = has_loose_off(cib_section(cib, "resources"));
+
 	cib->defines_device = cib->tree->primitive_count > 0;
 	cib->device = calloc(cib->tree->primitive_count + 1, sizeof(*cib->device));
 	cib->tree->device_by_id = xmlHashCreate(0);
 	if (!cib->device || !cib->tree->device_by_id)
 		return -ENOMEM;
 	for_each_primitive (p, cib) {
+		struct cib_device *device = &cib->device[cib->device_count];
+
 		if (p->stopped)
 			continue;
-		p->device = &cib->device[cib->device_count];
-		device_read(cib, p, &cib->device[cib->device_count++]);
+		p->device = device;
+		cib->device_count++;
+		device_read(cib, p, device);
+		device->proves_off = proves_off(p, any_has_loose_off);
 	}
 	if (!devices_index(cib))
 		return -ENOMEM;

@@ -59,7 +59,7 @@ retries_listed() {
 		for kind in instance meta; do
 			echo "<${kind}_attributes>"
 			for pair in "${@:4}"; do
-				[[ $kind.$pair != @(meta.qdisk-*|instance.pcmk_*) ]] || echo "<nvpair name='${pair%=*}' value='${pair#*=}'/>"
+				[[ $kind.$pair != @(meta.qdisk-*|instance.pcmk_*|instance.missing_*) ]] || echo "<nvpair name='${pair%=*}' value='${pair#*=}'/>"
 			done
 			echo "</${kind}_attributes>"
 		done
@@ -72,6 +72,7 @@ retrying_devices() {
 	retries_listed retrying-devices a fence_ipmilan pcmk_host_list=n1 &&
 		retries_listed retrying-devices a fence_apc pcmk_host_map=n1:1 pcmk_host_check=static-list &&
 		retries_listed retrying-devices '' fence_vmware_rest pcmk_host_list=n1 &&
+		retries_listed retrying-devices '' fence_hpblade pcmk_host_list=n1 missing_as_off=1 &&
 		retries_listed retrying-devices '' fence_ipmilan &&
 		retries_listed retrying-devices '' fence_ipmilan pcmk_host_list=n1 pcmk_host_check=status &&
 		retries_listed retrying-devices '' fence_ipmilan pcmk_host_list=n1 pcmk_status_retries=3 &&

@@ -54,7 +54,7 @@ static enum qd_power answer_of(const char *agent, enum fence_status status)
 	struct fence_session *s = session_for(2);
 
 	notes[0] = '\0';
-	fence_power_note(s, agent, /* isolates */ false, status);
+	fence_power_note_conf(s, agent, "", status);
 	fence_power_send(s);
 	return fence_power_parse(notes);
 }
@@ -137,3 +137,58 @@ TEST(all_power_devices_of_pacemaker_must_agree, setup)
 	is(power_by(fence_power_of_pacemaker), QD_POWER_OFF);
 	assert_null(strstr(calls(), "query c"));
 }
+
+/* The agents look only whether these parameters are present. */
+static const char *const loose_parameters[] = {
+	"missing_as_off=1",	 "missing-as-off=true",	 "missing_as-off=on",
+	"missing-as_off=yes",	 "missing_as_off=false", "network_fencing=0",
+	"network-fencing=false",
+};
+
+TEST(parameter_that_widens_off_prevents_the_proof_of_a_method, setup)
+{
+	char device[64];
+
+	file("off-a", 0644, "");
+	for (size_t i = 0; i < sizeof(loose_parameters) / sizeof(loose_parameters[0]); i++) {
+		memset(&config, 0, sizeof(config));
+		(void)snprintf(device, sizeof(device), "a\n%s", loose_parameters[i]);
+		outlets_plan(device, 1);
+		is(power_by(fence_power_of_methods), QD_POWER_UNKNOWN);
+	}
+}
+
+CASE(test_of_a_method_with_missing_as_off_promises_no_proof, setup,
+     outlets_plan("a\nmissing_as_off=1", 1), is(power_by(fence_test), QD_POWER_UNKNOWN))
+
+/* Return what follows if the device "a" among these resources reports n2 as off. */
+static enum qd_power off_in_cib(const char *resources)
+{
+	plan(&config, 2, "");
+	cib_write("", resources);
+	file("list", 0644, "a");
+	file("status-a", 0644, OFF_STATUS);
+	return power_by(fence_power_of_pacemaker);
+}
+
+#define MISSING_AS_OFF NVPAIR("missing_as_off", "true")
+#define APC(id, pairs) DEVICE(id, "fence_apc", pairs)
+#define SHARED_PAIR    "<nvpair id-ref='x'/>"
+#define LOOSE_TEMPLATE                                                                                  \
+	"<template id='t' class='stonith' type='fence_apc'><instance_attributes id='s'>" MISSING_AS_OFF \
+	"</instance_attributes></template>"
+
+CASE(missing_as_off_in_the_cib_prevents_the_proof, setup,
+     is(off_in_cib(APC("a", MISSING_AS_OFF)), QD_POWER_UNKNOWN))
+CASE(false_missing_as_off_in_the_cib_prevents_the_proof, setup,
+     is(off_in_cib(APC("a", NVPAIR("missing-as-off", "false"))), QD_POWER_UNKNOWN))
+CASE(false_network_fencing_in_the_cib_prevents_the_proof, setup,
+     is(off_in_cib(APC("a", NVPAIR("network_fencing", "false"))), QD_POWER_UNKNOWN))
+CASE(missing_as_off_of_a_template_prevents_the_proof, setup,
+     is(off_in_cib(LOOSE_TEMPLATE "<primitive id='a' template='t'/>"), QD_POWER_UNKNOWN))
+CASE(missing_as_off_by_reference_prevents_the_proof, setup,
+     is(off_in_cib(APC("a", SHARED_PAIR) APC("b", MISSING_AS_OFF)), QD_POWER_UNKNOWN))
+CASE(reference_to_another_parameter_leaves_the_proof, setup,
+     is(off_in_cib(APC("a", SHARED_PAIR) APC("b", NVPAIR("username", "u"))), QD_POWER_OFF))
+CASE(missing_as_off_of_another_device_leaves_the_proof, setup,
+     is(off_in_cib(APC("a", "") APC("b", MISSING_AS_OFF)), QD_POWER_OFF))
