@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "data_sys.h"
 #include "discover_child.h"
 
 #define DEV	   "/dev/"
@@ -22,6 +23,14 @@
 static bool is_in_dev(const char *path)
 {
 	return strncmp(path, DEV, strlen(DEV)) == 0;
+}
+
+/* Return the number of the block device at `path`, or 0 if there is none or the path is outside /dev. */
+static dev_t device_at(const char *path)
+{
+	struct stat st;
+
+	return is_in_dev(path) && stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
 }
 
 static void path_add(struct data_disks *set, const char *path)
@@ -38,12 +47,10 @@ void data_disks_add(struct data_disks *set, const char *paths)
 {
 	for (size_t length; *paths; paths += length + strspn(paths + length, " ")) {
 		char path[QD_PATH_LEN];
-		struct stat st;
 
 		length = strcspn(paths, " ");
 		(void)snprintf(path, sizeof(path), "%.*s", (int)length, paths);
-		if (length < sizeof(path) && is_in_dev(path) && stat(path, &st) == 0 &&
-		    S_ISBLK(st.st_mode))
+		if (length < sizeof(path) && device_at(path))
 			path_add(set, path);
 	}
 }
@@ -61,7 +68,8 @@ void data_disks_add_group(struct data_disks *set, const char *group, const char 
 		return;
 	while ((entry = readdir(dir))) {
 		(void)snprintf(path, sizeof(path), DEV "%.255s/%s", group, entry->d_name);
-		if (!volume || strcmp(volume, entry->d_name) == 0)
+		if (volume ? strcmp(volume, entry->d_name) == 0
+			   : data_sys_volume_shows_loss(device_at(path)))
 			data_disks_add(set, path);
 	}
 	(void)closedir(dir); /* it was only read */

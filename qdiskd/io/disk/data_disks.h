@@ -21,7 +21,8 @@ struct data_disks {
  * and so are paths outside /dev, because even their lookup could hang. */
 void data_disks_add(struct data_disks *set, const char *paths);
 
-/** Add the active logical volumes of an LVM volume group, or only `volume` unless that is NULL. */
+/** Add `volume` of an LVM volume group if it is active. If `volume` is NULL, add all active volumes
+ * except those that fail on healthy storage; see data_sys_volume_shows_loss(). */
 void data_disks_add_group(struct data_disks *set, const char *group, const char *volume);
 
 /**

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /* Which block devices count as those of a node's services, and how their reads are judged. The tests
- * that need block devices create their files in a private /dev, and never open them. */
+ * that need block devices describe them in a private /dev and /sys, and never open them. */
 #include <errno.h>
 #include <sched.h>
 #include <stdio.h>
@@ -8,15 +8,18 @@
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "../test.h"
 #include "io/pacemaker/service_disks.h"
+#include "io/system/file.h"
 
 #define PARAMETERS(pairs)     "<instance_attributes>" pairs "</instance_attributes>"
 #define PAIR(name, value)     "<nvpair name='" name "' value='" value "'/>"
 #define RESOURCE(type, pairs) "<primitive id='r' type='" type "'>" PARAMETERS(pairs) "</primitive>"
 #define FILESYSTEM RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "/srv/my db/"))
+#define GROUP	   RESOURCE("LVM-activate", PAIR("vgname", "vg"))
 #define ON_NODE(id, attributes) "<resource " attributes "><node id='" id "'/></resource>"
 #define RUNS_HERE		ON_NODE("1", "id='r' active='true'")
 
@@ -55,21 +58,70 @@ static void dev_restore(void)
 {
 	file_remove();
 	(void)umount2("/dev", MNT_DETACH);
+	(void)umount2("/sys", MNT_DETACH);
 }
 
+/* Create the directories that lead to `path`, and return it. */
+static const char *with_parents(const char *path)
+{
+	for (const char *end = path; (end = strchr(end + 1, '/'));) {
+		char parent[256];
+
+		(void)snprintf(parent, sizeof(parent), "%.*s", (int)(end - path), path);
+		assert_true(mkdir(parent, 0700) == 0 || errno == EEXIST);
+	}
+	return path;
+}
+
+static void put(const char *path, const char *text)
+{
+	is(file_replace(with_parents(path), 0600, FILE_NO_SYNC, text, strlen(text)), 0);
+}
+
+static void link_put(const char *path, const char *target)
+{
+	is(symlink(target, with_parents(path)), 0);
+}
+
+static void node_put(const char *path, unsigned minor)
+{
+	is(mknod(with_parents(path), S_IFBLK | 0600, makedev(253, minor)), 0);
+}
+
+/* The device mapper's device dm-MINOR, 253:MINOR, which lies on the devices in the string `lower`. */
+#define MAPPED(minor, name, lower)                                        \
+	(put("/sys/block/dm-" #minor "/dm/name", name),                   \
+	 link_put("/sys/dev/block/253:" #minor, "/sys/block/dm-" #minor), \
+	 links_put("/sys/block/dm-" #minor "/slaves", lower))
+
+/* Fill a directory with links to the devices in `names`, which are separated by spaces. */
+static void links_put(const char *directory, const char *names)
+{
+	char name[16], path[256], target[64];
+
+	for (int used; sscanf(names, "%15s%n", name, &used) == 1; names += used) {
+		(void)snprintf(path, sizeof(path), "%s/%s", directory, name);
+		(void)snprintf(target, sizeof(target), "/sys/block/%s", name);
+		link_put(path, target);
+	}
+}
+
+/* The volumes a and b lie on a disk that has vanished, so their links to it dangle. */
 static void private_dev(void)
 {
-	static const char *const devices[] = { "/dev/quorum", "/dev/md0", "/dev/md1", "/dev/vg/a",
-					       "/dev/vg/b" };
-
 	needs_root();
 	is(unshare(CLONE_NEWNS), 0);
 	is(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
 	is(mount("dev", "/dev", "tmpfs", MS_NODEV, NULL), 0);
+	is(mount("sys", "/sys", "tmpfs", MS_NODEV, NULL), 0);
 	test_after(dev_restore);
-	is(mkdir("/dev/vg", 0700), 0);
-	for (size_t i = 0; i < sizeof(devices) / sizeof(devices[0]); i++)
-		is(mknod(devices[i], S_IFBLK | 0600, 0), 0);
+	node_put("/dev/quorum", 100);
+	node_put("/dev/md0", 101);
+	node_put("/dev/md1", 102);
+	node_put("/dev/vg/a", 0);
+	MAPPED(0, "vg-a", "sdx");
+	node_put("/dev/vg/b", 1);
+	MAPPED(1, "vg-b", "sdx");
 }
 
 static int path_order(const void *a, const void *b)
@@ -122,10 +174,20 @@ CASE(file_system_that_is_being_mounted_leads_to_its_configured_device, setup, pr
      finds(RESOURCE("Filesystem", PAIR("directory", "/srv") PAIR("device", "/dev/md0")), RUNS_HERE,
 	   "/dev/md0"))
 CASE(volume_group_leads_to_its_active_volumes, setup, private_dev(),
-     finds(RESOURCE("LVM-activate", PAIR("vgname", "vg")), RUNS_HERE, "/dev/vg/a /dev/vg/b"),
+     finds(GROUP, RUNS_HERE, "/dev/vg/a /dev/vg/b"),
      finds(RESOURCE("LVM-activate", PAIR("vgname", "vg") PAIR("lvname", "b")), RUNS_HERE,
 	   "/dev/vg/b"),
      finds(RESOURCE("LVM", PAIR("volgrpname", "./")), RUNS_HERE, ""))
+CASE(snapshot_counts_only_if_the_resource_names_it, setup, private_dev(), node_put("/dev/vg/s", 2),
+     MAPPED(2, "vg-s", "dm-3 dm-4"), MAPPED(3, "vg-a-real", "sdx"), MAPPED(4, "vg-s-cow", "sdx"),
+     finds(GROUP, RUNS_HERE, "/dev/vg/a /dev/vg/b"),
+     finds(RESOURCE("LVM-activate", PAIR("vgname", "vg") PAIR("lvname", "s")), RUNS_HERE,
+	   "/dev/vg/s"))
+CASE(origin_counts_during_a_merge_and_its_snapshot_does_not, setup, private_dev(),
+     node_put("/dev/vg/s", 2), MAPPED(2, "vg-s", ""), MAPPED(4, "vg-s-cow", "sdx"),
+     links_put("/sys/block/dm-0/slaves", "dm-4"), finds(GROUP, RUNS_HERE, "/dev/vg/a /dev/vg/b"))
+CASE(file_that_a_removed_volume_has_left_is_ignored, setup, private_dev(),
+     node_put("/dev/vg/old", 2), finds(GROUP, RUNS_HERE, "/dev/vg/a /dev/vg/b"))
 CASE(list_of_arrays_leads_to_those_that_exist, setup, private_dev(),
      finds(RESOURCE("Raid1", PAIR("raiddev", "/dev/md0  /dev/md9 /dev/md1 /dev/md0")), RUNS_HERE,
 	   "/dev/md0 /dev/md1"))

@@ -5,7 +5,8 @@
 # the default monitor would not read the device either. healthy.inc describes the clusters.
 #
 # Environment: CASES  the clusters, each as KIND:NODES:POLICY:FAULT. FAULT is "err" or "hang" for the
-#                     loss of all LUNs of the active node, "harmless" for the lesser faults, or "brief".
+#                     loss of all LUNs of the active node, "harmless" for the lesser faults, "brief", or
+#                     "misleading" for reads that fail or stall while the service works.
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/../fencing/healthy.inc"
 RIG_PROGRAMS+=" faultlun mountwatch"
@@ -100,6 +101,37 @@ outage_of_all_nodes_is_harmless_although_the_active_node_recovers_last() {
 	service_is_undisturbed
 }
 
+# The rig has no device mapper, so this describes the volume vg/backup in n1's /dev and /sys. It has no
+# driver, and fails every read as a snapshot does that has overflowed.
+snapshot_create() {
+	node_exec 1 sh -e <<- 'END'
+		mkdir -p /dev/vg /run/block/60:0/dm /run/block/60:0/slaves/dm-1/dm
+		mknod /dev/vg/backup b 60 0
+		echo vg-backup > /run/block/60:0/dm/name
+		echo vg-backup-cow > /run/block/60:0/slaves/dm-1/dm/name
+		cp -a /sys/dev/block/. /run/block
+		mount --bind /run/block /sys/dev/block
+	END
+}
+
+group_activate() {
+	local n agents=/usr/lib/ocf/resource.d
+	for n in $(all_nodes); do node_exec "$n" install -D $agents/pacemaker/Dummy $agents/rig/LVM-activate; done
+	resources_add "$(primitive volumes ocf:rig:LVM-activate vgname=vg)" "$(prefers volumes 1)"
+	await 60 resource_runs volumes 1
+}
+
+failing_volume_of_a_group_is_a_loss_unless_it_is_a_snapshot() {
+	snapshot_create
+	group_activate
+	lun_path 1 err
+	steadily 30 reports_no_loss 2
+	node_exec 1 rm /run/block/60:0/slaves/dm-1/dm/name
+	await 30 reports_loss 2
+	node_exec 1 rm /dev/vg/backup
+	service_is_undisturbed
+}
+
 service_is_undisturbed() {
 	luns all ok
 	await 90 status_is 1 .safe true
@@ -118,8 +150,8 @@ scenario_reset() { :; } # the lesser faults end with a healthy cluster, and the 
 
 if [ -z "${CASES:-}" ]; then
 	CASES=add:2:freeze:brief
-	long_cases=(add:2:freeze:{harmless,hang,err} add:2:stop:err add:3:stop:{err,harmless} add:4:freeze:err
-		conf:2:freeze:err conf:3:stop:hang)
+	long_cases=(add:2:freeze:{harmless,misleading,hang,err} add:2:stop:err add:3:stop:{err,harmless}
+		add:4:freeze:err conf:2:freeze:err conf:3:stop:hang)
 	! long_or_skip "${long_cases[@]}" || CASES+=" ${long_cases[*]}"
 fi
 for each in $CASES; do
@@ -137,6 +169,8 @@ for each in $CASES; do
 		scenario loss_of_the_quorum_disk_alone_is_harmless
 		scenario path_failover_is_harmless
 		scenario outage_of_all_nodes_is_harmless_although_the_active_node_recovers_last
+	elif [ "$fault" = misleading ]; then
+		scenario failing_volume_of_a_group_is_a_loss_unless_it_is_a_snapshot
 	else
 		scenario service_leaves_the_node_that_has_lost_its_storage
 	fi

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* What /sys says about the devices of services. See data_sys.h. */
+#include "data_sys.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+
+#include "io/system/file.h"
+
+#define BY_NUMBER "/sys/dev/block/%u:%u"
+#define VALUE_MAX 256 /* bytes of an attribute or a short path */
+
+/* LVM names a hidden layer of a volume by appending a suffix to the volume's name. */
+static bool is_layer(const char *lower, const char *volume, const char *suffix)
+{
+	const size_t length = strlen(volume);
+	char name[VALUE_MAX];
+
+	return file_read(name, sizeof(name), "%s/dm/name", lower) &&
+	       strncmp(name, volume, length) == 0 && strcmp(name + length, suffix) == 0;
+}
+
+/* A snapshot lies on its own "-cow". During a merge it lies on nothing, and its origin on that layer.
+ * The link to a disk that has vanished remains. */
+bool data_sys_volume_shows_loss(dev_t volume)
+{
+	char name[VALUE_MAX], pattern[VALUE_MAX];
+	glob_t lower = { 0 };
+	bool shows;
+
+	(void)file_read(name, sizeof(name), BY_NUMBER "/dm/name", major(volume), minor(volume));
+	(void)snprintf(pattern, sizeof(pattern), BY_NUMBER "/slaves/*", major(volume),
+		       minor(volume));
+	shows = glob(pattern, 0, NULL, &lower) == 0;
+	for (size_t i = 0; shows && i < lower.gl_pathc; i++)
+		shows = !is_layer(lower.gl_pathv[i], name, "-cow");
+	globfree(&lower);
+	return shows;
+}

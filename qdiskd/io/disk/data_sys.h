@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* What /sys says about the devices of services. Nothing here blocks. Private to data_disks.c. */
+#ifndef QD_DISK_DATA_SYS_H
+#define QD_DISK_DATA_SYS_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+/**
+ * Return true if a failed read of this logical volume shows that its storage is lost. That is not so
+ * for a snapshot, which fails every read once it has overflowed or while it is merged, nor for a
+ * device that does not exist.
+ */
+bool data_sys_volume_shows_loss(dev_t volume);
+
+#endif
