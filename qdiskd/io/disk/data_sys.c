@@ -23,7 +23,8 @@ static bool is_layer(const char *lower, const char *volume, const char *suffix)
 }
 
 /* A snapshot lies on its own "-cow". During a merge it lies on nothing, and its origin on that layer.
- * The link to a disk that has vanished remains. */
+ * A partial activation replaces each absent stripe with "-missing_SEGMENT_STRIPE", and only the first
+ * is read. The link to a disk that has vanished remains. */
 bool data_sys_volume_shows_loss(dev_t volume)
 {
 	char name[VALUE_MAX], pattern[VALUE_MAX];
@@ -35,7 +36,8 @@ bool data_sys_volume_shows_loss(dev_t volume)
 		       minor(volume));
 	shows = glob(pattern, 0, NULL, &lower) == 0;
 	for (size_t i = 0; shows && i < lower.gl_pathc; i++)
-		shows = !is_layer(lower.gl_pathv[i], name, "-cow");
+		shows = !is_layer(lower.gl_pathv[i], name, "-cow") &&
+			!is_layer(lower.gl_pathv[i], name, "-missing_0_0");
 	globfree(&lower);
 	return shows;
 }

@@ -8,8 +8,8 @@
 
 /**
  * Return true if a failed read of this logical volume shows that its storage is lost. That is not so
- * for a snapshot, which fails every read once it has overflowed or while it is merged, nor for a
- * device that does not exist.
+ * for a snapshot, which fails every read once it has overflowed or while it is merged, for a
+ * volume that was activated without its first physical volume, or for a device that does not exist.
  */
 bool data_sys_volume_shows_loss(dev_t volume);
 

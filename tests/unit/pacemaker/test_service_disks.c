@@ -186,6 +186,10 @@ CASE(snapshot_counts_only_if_the_resource_names_it, setup, private_dev(), node_p
 CASE(origin_counts_during_a_merge_and_its_snapshot_does_not, setup, private_dev(),
      node_put("/dev/vg/s", 2), MAPPED(2, "vg-s", ""), MAPPED(4, "vg-s-cow", "sdx"),
      links_put("/sys/block/dm-0/slaves", "dm-4"), finds(GROUP, RUNS_HERE, "/dev/vg/a /dev/vg/b"))
+CASE(volume_that_was_activated_without_its_beginning_is_ignored, setup, private_dev(),
+     MAPPED(2, "vg-a-missing_0_0", ""), links_put("/sys/block/dm-0/slaves", "dm-2"),
+     MAPPED(3, "vg-b-missing_1_0", ""), links_put("/sys/block/dm-1/slaves", "dm-3"),
+     finds(GROUP, RUNS_HERE, "/dev/vg/b"))
 CASE(file_that_a_removed_volume_has_left_is_ignored, setup, private_dev(),
      node_put("/dev/vg/old", 2), finds(GROUP, RUNS_HERE, "/dev/vg/a /dev/vg/b"))
 CASE(list_of_arrays_leads_to_those_that_exist, setup, private_dev(),
