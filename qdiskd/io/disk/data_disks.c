@@ -86,7 +86,7 @@ static bool is_same_directory(const char *mounted, const char *directory)
 bool data_disks_add_mount(struct data_disks *set, const char *directory)
 {
 	FILE *table = setmntent(set->mounts, "re");
-	char line[2 * PATH_MAX];
+	char line[2 * PATH_MAX], device[PATH_MAX] = "";
 	struct mntent mount;
 	bool found = false;
 
@@ -97,9 +97,11 @@ bool data_disks_add_mount(struct data_disks *set, const char *directory)
 			continue;
 		found = true;
 		if (is_in_dev(mount.mnt_fsname))
-			path_add(set, mount.mnt_fsname);
+			(void)snprintf(device, sizeof(device), "%s", mount.mnt_fsname);
 	}
 	(void)endmntent(table); /* it always returns 1 */
+	if (device[0])
+		path_add(set, device);
 	return found;
 }
 

@@ -153,6 +153,10 @@ static void finds(const char *configured, const char *shown, const char *wanted)
 /* ---- Finding the devices ---- */
 
 CASE(file_system_leads_to_the_mounted_device, setup, finds(FILESYSTEM, RUNS_HERE, "/dev/sdx"))
+CASE(uppermost_mount_with_a_device_counts, setup,
+     put(file, "/dev/hidden /srv/my\\040db xfs rw 0 0\n/dev/sdx /srv/my\\040db xfs rw 0 0\n"
+	       "overlay /srv/my\\040db overlay rw 0 0\n"),
+     finds(FILESYSTEM, RUNS_HERE, "/dev/sdx"))
 CASE(only_managed_resources_that_are_active_here_count, setup,
      finds(FILESYSTEM, ON_NODE("2", "id='r' active='true'"), ""),
      finds(FILESYSTEM, ON_NODE("1", "id='r' active='false'"), ""),
