@@ -5,15 +5,16 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <mntent.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <unistd.h>
 
 #include "data_sys.h"
 #include "discover_child.h"
+#include "mounts.h"
 
 #define DEV	   "/dev/"
 #define READ_BYTES 4096
@@ -75,34 +76,36 @@ void data_disks_add_group(struct data_disks *set, const char *group, const char 
 	(void)closedir(dir); /* it was only read */
 }
 
-static bool is_same_directory(const char *mounted, const char *directory)
+/* The table keeps the name by which a device was mounted, even if that has been changed or given to
+ * another device since. For a device that has vanished, any path will do that leads nowhere. */
+static void mounted_device_add(struct data_disks *set, const struct mount *mount)
 {
-	const size_t length = strlen(mounted);
+	const dev_t named = device_at(mount->source);
+	char path[QD_PATH_LEN];
 
-	return strncmp(mounted, directory, length) == 0 &&
-	       directory[length + strspn(directory + length, "/")] == '\0';
+	if (named == mount->device) {
+		path_add(set, mount->source);
+	} else if (data_sys_path(mount->device, path)) {
+		if (device_at(path) == mount->device)
+			path_add(set, path);
+	} else {
+		(void)snprintf(path, sizeof(path), DEV "block/%u:%u", major(mount->device),
+			       minor(mount->device));
+		path_add(set, named || !is_in_dev(mount->source) ? path : mount->source);
+	}
 }
 
 bool data_disks_add_mount(struct data_disks *set, const char *directory)
 {
-	FILE *table = setmntent(set->mounts, "re");
-	char line[2 * PATH_MAX], device[PATH_MAX] = "";
-	struct mntent mount;
-	bool found = false;
+	struct mount mount;
 
-	if (!table)
+	if (!mount_find(set->mounts, directory, &mount))
 		return false;
-	while (getmntent_r(table, &mount, line, sizeof(line))) {
-		if (!is_same_directory(mount.mnt_dir, directory))
-			continue;
-		found = true;
-		if (is_in_dev(mount.mnt_fsname))
-			(void)snprintf(device, sizeof(device), "%s", mount.mnt_fsname);
-	}
-	(void)endmntent(table); /* it always returns 1 */
-	if (device[0])
-		path_add(set, device);
-	return found;
+	if (major(mount.device) != 0)
+		mounted_device_add(set, &mount);
+	else if (mount.has_device && is_in_dev(mount.source))
+		path_add(set, mount.source);
+	return true;
 }
 
 /* ---- Reading ---- */

@@ -12,7 +12,7 @@
 
 /** A set of block devices. Begin with `count` 0. No function that adds to it opens a device. */
 struct data_disks {
-	const char *mounts; /* the table of mounts: "/proc/self/mounts", or another file in tests */
+	const char *mounts; /* "/proc/self/mountinfo", or another file in tests */
 	unsigned count;
 	char path[DATA_DISKS_MAX][QD_PATH_LEN];
 };
@@ -26,7 +26,7 @@ void data_disks_add(struct data_disks *set, const char *paths);
 void data_disks_add_group(struct data_disks *set, const char *group, const char *volume);
 
 /**
- * Add the device that is mounted on a directory. It is added even if its file has vanished from /dev.
+ * Add the device that is mounted on a directory. It is added even if it has vanished.
  *
  * @return false if nothing is mounted there
  */

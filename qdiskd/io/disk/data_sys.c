@@ -3,14 +3,36 @@
 #include "data_sys.h"
 
 #include <glob.h>
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
+#include "discover_sys.h"
 #include "io/system/file.h"
 
 #define BY_NUMBER "/sys/dev/block/%u:%u"
 #define VALUE_MAX 256 /* bytes of an attribute or a short path */
+
+/* Get the kernel's name of a device, such as "sdb". Return false if there is no such device. */
+static bool kernel_name(dev_t device, char ret_name[VALUE_MAX])
+{
+	char link[VALUE_MAX], target[PATH_MAX] = "";
+
+	(void)snprintf(link, sizeof(link), BY_NUMBER, major(device), minor(device));
+	if (readlink(link, target, sizeof(target) - 1) < 0)
+		return false;
+	(void)snprintf(ret_name, VALUE_MAX, "%s", basename(target));
+	return true;
+}
+
+bool data_sys_path(dev_t device, char ret_path[DISCOVER_PATH_MAX])
+{
+	char name[VALUE_MAX];
+
+	return kernel_name(device, name) && discover_device_path(NULL, device, name, ret_path);
+}
 
 /* LVM names a hidden layer of a volume by appending a suffix to the volume's name. */
 static bool is_layer(const char *lower, const char *volume, const char *suffix)

@@ -6,6 +6,12 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "discover.h"
+
+/** Build the present path of a block device in /dev, which need not have that file. Return false if
+ * the kernel has no such device. */
+bool data_sys_path(dev_t device, char ret_path[DISCOVER_PATH_MAX]);
+
 /**
  * Return true if a failed read of this logical volume shows that its storage is lost. That is not so
  * for a snapshot, which fails every read once it has overflowed or while it is merged, for a

@@ -99,7 +99,7 @@ static enum fence_outcome task_storage(struct fence_session *s)
 	const char *path;
 	int state;
 
-	disks.mounts = "/proc/self/mounts";
+	disks.mounts = "/proc/self/mountinfo";
 	if (!cib || pacemaker_disks_fetch(&s->runner, cib, s->task.self_id, CRM_MON_TIMEOUT_MS,
 					  &disks) != 0)
 		return FENCE_FAILED;

@@ -23,42 +23,16 @@
 #define ON_NODE(id, attributes) "<resource " attributes "><node id='" id "'/></resource>"
 #define RUNS_HERE		ON_NODE("1", "id='r' active='true'")
 
+#define MOUNT(number, directory, type, source) \
+	"9 1 " number " / " directory " rw shared:1 - " type " " source " rw\n"
+#define VANISHED "60:0" /* reserved for local use */
+
 static struct data_disks set;
 static char file[64];
 
 static void file_remove(void)
 {
 	(void)unlink(file);
-}
-
-/* `file` is the table of mounts. */
-static void setup(void)
-{
-	FILE *table;
-
-	(void)snprintf(file, sizeof(file), "%s/mounts", work_dir);
-	test_after(file_remove);
-	table = fopen(file, "we");
-	assert_non_null(table);
-	(void)fputs("/dev/root / ext4 rw 0 0\n/dev/sdx /srv/my\\040db xfs rw 0 0\n"
-		    "nas:/export /srv/nfs nfs rw 0 0\n",
-		    table);
-	is(fclose(table), 0);
-	set = (struct data_disks){ .mounts = file };
-}
-
-/* cmocka counts a skip in a setup function as a failure, so the tests call this themselves. */
-static void needs_root(void)
-{
-	if (!test_is_privileged())
-		SKIP(NEEDS_PRIVILEGES);
-}
-
-static void dev_restore(void)
-{
-	file_remove();
-	(void)umount2("/dev", MNT_DETACH);
-	(void)umount2("/sys", MNT_DETACH);
 }
 
 /* Create the directories that lead to `path`, and return it. */
@@ -76,6 +50,31 @@ static const char *with_parents(const char *path)
 static void put(const char *path, const char *text)
 {
 	is(file_replace(with_parents(path), 0600, FILE_NO_SYNC, text, strlen(text)), 0);
+}
+
+/* `file` is the table of mounts. */
+static void setup(void)
+{
+	(void)snprintf(file, sizeof(file), "%s/mounts", work_dir);
+	test_after(file_remove);
+	put(file, MOUNT("8:1", "/", "ext4", "/dev/root")
+			  MOUNT(VANISHED, "/srv/my\\040db", "xfs", "/dev/vanished")
+				  MOUNT("0:50", "/srv/nfs", "nfs", "nas:/export"));
+	set = (struct data_disks){ .mounts = file };
+}
+
+/* cmocka counts a skip in a setup function as a failure, so the tests call this themselves. */
+static void needs_root(void)
+{
+	if (!test_is_privileged())
+		SKIP(NEEDS_PRIVILEGES);
+}
+
+static void dev_restore(void)
+{
+	file_remove();
+	(void)umount2("/dev", MNT_DETACH);
+	(void)umount2("/sys", MNT_DETACH);
 }
 
 static void link_put(const char *path, const char *target)
@@ -150,26 +149,53 @@ static void finds(const char *configured, const char *shown, const char *wanted)
 	assert_string_equal(found, wanted);
 }
 
+static void mounts_lead_to(const char *mounts, const char *wanted)
+{
+	put(file, mounts);
+	finds(RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "/dev/shm/db")),
+	      RUNS_HERE, wanted);
+}
+
+#define DB(number, type, source) MOUNT(number, "/dev/shm/db", type, source)
+
 /* ---- Finding the devices ---- */
 
-CASE(file_system_leads_to_the_mounted_device, setup, finds(FILESYSTEM, RUNS_HERE, "/dev/sdx"))
-CASE(uppermost_mount_with_a_device_counts, setup,
-     put(file, "/dev/hidden /srv/my\\040db xfs rw 0 0\n/dev/sdx /srv/my\\040db xfs rw 0 0\n"
-	       "overlay /srv/my\\040db overlay rw 0 0\n"),
-     finds(FILESYSTEM, RUNS_HERE, "/dev/sdx"))
+CASE(file_system_leads_to_the_mounted_device, setup, finds(FILESYSTEM, RUNS_HERE, "/dev/vanished"))
+CASE(mounted_device_keeps_the_name_by_which_it_was_mounted, setup, private_dev(),
+     mounts_lead_to(DB("253:0", "xfs", "/dev/vg/a"), "/dev/vg/a"))
+CASE(mounted_device_is_found_although_its_name_is_gone_or_reused, setup, private_dev(),
+     node_put("/dev/dm-0", 0), mounts_lead_to(DB("253:0", "xfs", "/dev/root"), "/dev/dm-0"),
+     node_put("/dev/mapper/vg-a", 0),
+     mounts_lead_to(DB("253:0", "xfs", "/dev/mapper/vg-old"), "/dev/mapper/vg-a"),
+     mounts_lead_to(DB("253:0", "xfs", "/dev/quorum"), "/dev/mapper/vg-a"),
+     mounts_lead_to(DB("253:0", "xfs", "/root/disk"), "/dev/mapper/vg-a"))
+CASE(mounted_device_that_exists_without_a_file_is_ignored, setup, private_dev(),
+     mounts_lead_to(DB("253:0", "xfs", "/dev/root"), ""))
+CASE(vanished_device_is_not_replaced_by_one_that_has_taken_its_name, setup, private_dev(),
+     mounts_lead_to(DB(VANISHED, "xfs", "/dev/md0"), "/dev/block/" VANISHED))
+CASE(file_system_with_an_anonymous_number_leads_to_its_source_if_that_is_a_device, setup,
+     private_dev(), mounts_lead_to(DB("0:50", "btrfs", "/dev/md0"), "/dev/md0"),
+     mounts_lead_to(DB("0:50", "btrfs", "/dev/vanished"), "/dev/vanished"),
+     mounts_lead_to(DB("0:50", "tmpfs", "/dev/shm"), ""),
+     mounts_lead_to(DB("0:50", "tmpfs", "/dev/md0"), ""))
+CASE(uppermost_mount_with_a_device_counts, setup, private_dev(),
+     mounts_lead_to(DB("253:0", "xfs", "/dev/vg/a") DB("253:1", "xfs", "/dev/vg/b"), "/dev/vg/b"),
+     mounts_lead_to(DB("0:50", "autofs", "systemd-1") DB("253:0", "xfs", "/dev/vg/a")
+			    DB("0:51", "overlay", "overlay"),
+		    "/dev/vg/a"))
 CASE(only_managed_resources_that_are_active_here_count, setup,
      finds(FILESYSTEM, ON_NODE("2", "id='r' active='true'"), ""),
      finds(FILESYSTEM, ON_NODE("1", "id='r' active='false'"), ""),
      finds(FILESYSTEM, ON_NODE("1", "id='other' active='true'"), ""),
      finds(FILESYSTEM, ON_NODE("1", "id='r' active='true' managed='false'"), ""),
-     finds(FILESYSTEM, ON_NODE("1", "id='r' active='true' failed='true'"), "/dev/sdx"))
+     finds(FILESYSTEM, ON_NODE("1", "id='r' active='true' failed='true'"), "/dev/vanished"))
 CASE(instance_of_a_clone_counts, setup,
      finds("<clone><group>" FILESYSTEM "</group></clone>",
-	   "<clone>" ON_NODE("1", "id='r:1' active='true'") "</clone>", "/dev/sdx"))
+	   "<clone>" ON_NODE("1", "id='r:1' active='true'") "</clone>", "/dev/vanished"))
 CASE(template_supplies_the_agent_and_its_parameters, setup,
      finds("<primitive id='r' template='t'/><template id='t' type='Filesystem'>" PARAMETERS(
 		   PAIR("directory", "/srv/my db")) "</template>",
-	   RUNS_HERE, "/dev/sdx"))
+	   RUNS_HERE, "/dev/vanished"))
 CASE(file_system_without_a_block_device_is_ignored, setup,
      finds(RESOURCE("Filesystem", PAIR("directory", "/srv/nfs")), RUNS_HERE, ""),
      finds(RESOURCE("Filesystem", PAIR("directory", "/srv") PAIR("device", "/dev/null")), RUNS_HERE,

@@ -132,6 +132,13 @@ failing_volume_of_a_group_is_a_loss_unless_it_is_a_snapshot() {
 	service_is_undisturbed
 }
 
+# The table of mounts keeps the old name, as after lvrename.
+renamed_device_is_still_read() {
+	node_exec 1 mv /dev/qdata /dev/renamed
+	loss_of_the_quorum_disk_alone_is_harmless
+	node_exec 1 mv /dev/renamed /dev/qdata
+}
+
 service_is_undisturbed() {
 	luns all ok
 	await 90 status_is 1 .safe true
@@ -171,6 +178,7 @@ for each in $CASES; do
 		scenario outage_of_all_nodes_is_harmless_although_the_active_node_recovers_last
 	elif [ "$fault" = misleading ]; then
 		scenario failing_volume_of_a_group_is_a_loss_unless_it_is_a_snapshot
+		scenario renamed_device_is_still_read
 	else
 		scenario service_leaves_the_node_that_has_lost_its_storage
 	fi

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: BSD-3-Clause */
+/* Find what is mounted on a directory. See mounts.h. */
+#include "mounts.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sysmacros.h>
+
+#include "qd_format.h"
+
+/* These lie on block devices, but show the major number 0. The source of any other such file system
+ * is no device, even if it looks like one. */
+#define ANONYMOUS_ON_DEVICES "btrfs lustre"
+
+/* Copy a field of the table, which ends at a space and has escapes such as "\040". The result is "" if
+ * it does not fit. */
+static void field_copy(char *ret, size_t size, const char *field)
+{
+	size_t length = 0;
+
+	for (; *field && *field != ' ' && length < size; length++) {
+		if (field[0] == '\\' && strspn(field + 1, "01234567") >= 3) {
+			ret[length] = (char)strtol((char[]){ field[1], field[2], field[3], '\0' },
+						   NULL, 8);
+			field += 4;
+		} else {
+			ret[length] = *field++;
+		}
+	}
+	ret[length < size ? length : 0] = '\0';
+}
+
+static bool is_same_directory(const char *mounted, const char *directory)
+{
+	const size_t length = strlen(mounted);
+
+	return length > 0 && strncmp(mounted, directory, length) == 0 &&
+	       directory[length + strspn(directory + length, "/")] == '\0';
+}
+
+/* Parse "ID PARENT MAJOR:MINOR ROOT DIRECTORY OPTIONS... - TYPE SOURCE OPTIONS". Return false unless
+ * the line is about `directory`. */
+static bool line_parse(const char *line, const char *directory, struct mount *ret)
+{
+	const char *type = strstr(line, " - ");
+	unsigned major_id, minor_id;
+	char mounted[PATH_MAX];
+	size_t length;
+	int at = 0;
+
+	if (!type || sscanf(line, "%*s %*s %u:%u %*s %n", &major_id, &minor_id, &at) != 2)
+		return false;
+	field_copy(mounted, sizeof(mounted), line + at);
+	type += strlen(" - ");
+	length = strcspn(type, " ");
+	if (!is_same_directory(mounted, directory) || !type[length])
+		return false;
+	ret->device = makedev(major_id, minor_id);
+	ret->has_device = major_id != 0 || qd_text_is_one_of(type, length, ANONYMOUS_ON_DEVICES);
+	field_copy(ret->source, sizeof(ret->source), type + length + 1);
+	return true;
+}
+
+/* A later mount hides an earlier one. One without a device, such as an overlay, may still use it. */
+bool mount_find(const char *table, const char *directory, struct mount *ret)
+{
+	FILE *file = fopen(table, "re");
+	struct mount mount;
+	bool found = false;
+	char *line = NULL;
+	size_t size = 0;
+
+	if (!file)
+		return false;
+	while (getline(&line, &size, file) > 0) {
+		if (!line_parse(line, directory, &mount))
+			continue;
+		if (!found || mount.has_device)
+			*ret = mount;
+		found = true;
+	}
+	free(line);
+	(void)fclose(file); /* it was only read */
+	return found;
+}
