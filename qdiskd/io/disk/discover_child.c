@@ -61,20 +61,27 @@ void child_isolate(int fd, pid_t parent)
 		(void)close(null); /* the descriptors that were copied from it stay open */
 }
 
+void child_lock(const char *name)
+{
+	char path[64];
+	int fd;
+
+	(void)mkdir(LOCKS, 0755); /* it may exist */
+	(void)snprintf(path, sizeof(path), LOCKS "/%s", name);
+	fd = open(path, O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+	if (fd >= 0)
+		(void)flock(fd, LOCK_EX); /* only root can have opened it */
+}
+
 void child_lock_device(const char *path)
 {
-	char name[64];
+	char name[32];
 	struct stat st;
-	int fd;
 
 	if (stat(path, &st) < 0 || !S_ISBLK(st.st_mode))
 		return;
-	(void)mkdir(LOCKS, 0755); /* it may exist */
-	(void)snprintf(name, sizeof(name), LOCKS "/%u:%u.read", major(st.st_rdev),
-		       minor(st.st_rdev));
-	fd = open(name, O_RDONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
-	if (fd >= 0)
-		(void)flock(fd, LOCK_EX); /* only root can have opened it */
+	(void)snprintf(name, sizeof(name), "%u:%u.read", major(st.st_rdev), minor(st.st_rdev));
+	child_lock(name);
 }
 
 int child_set_spawn(struct child_set *set, child_fn *fn, const void *arg)

@@ -42,6 +42,10 @@ void child_isolate(int fd, pid_t parent);
  */
 void child_lock_device(const char *path);
 
+/** Wait for a lock like that of child_lock_device(), for anything else on which a child can hang.
+ * `name` is that of a file in /run/qdiskd, and has at most 31 characters. */
+void child_lock(const char *name);
+
 /** Initialize an empty set and create its pipe. Returns 0 or a negative errno. */
 int child_set_open(struct child_set *set);
 

@@ -7,12 +7,18 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/sysmacros.h>
+#include <unistd.h>
 
+#include "discover_child.h"
 #include "qd_format.h"
 
 /* These lie on block devices, but show the major number 0. The source of any other such file system
  * is no device, even if it looks like one. */
 #define ANONYMOUS_ON_DEVICES "btrfs lustre"
+
+#define LOOKUP_LIMIT_MS 1000
+
+/* ---- The table ---- */
 
 /* Copy a field of the table, which ends at a space and has escapes such as "\040". The result is "" if
  * it does not fit. */
@@ -64,7 +70,7 @@ static bool line_parse(const char *line, const char *directory, struct mount *re
 }
 
 /* A later mount hides an earlier one. One without a device, such as an overlay, may still use it. */
-bool mount_find(const char *table, const char *directory, struct mount *ret)
+static bool table_search(const char *table, const char *directory, struct mount *ret)
 {
 	FILE *file = fopen(table, "re");
 	struct mount mount;
@@ -84,4 +90,43 @@ bool mount_find(const char *table, const char *directory, struct mount *ret)
 	free(line);
 	(void)fclose(file); /* it was only read */
 	return found;
+}
+
+/* ---- Symbolic links ---- */
+
+/* One write of up to PATH_MAX bytes to a pipe is atomic. */
+static void resolver_run(int fd, const void *directory)
+{
+	char lock[sizeof("ffffffff.lookup")], resolved[PATH_MAX];
+
+	(void)snprintf(lock, sizeof(lock), "%08x.lookup", qd_text_digest(0, directory));
+	child_lock(lock);
+	if (realpath(directory, resolved) && write(fd, resolved, strlen(resolved)) < 0)
+		_exit(1);
+}
+
+/* Get the canonical path of a directory. A child does that, because the way may lead through a file
+ * system that hangs. Return false if there is no result. */
+static bool directory_resolve(const char *directory, char ret_path[PATH_MAX])
+{
+	struct child_set children;
+	ssize_t length = 0;
+
+	if (child_set_open(&children) == 0 &&
+	    child_set_spawn(&children, resolver_run, directory) == 0 &&
+	    child_set_wait(&children, LOOKUP_LIMIT_MS) == 0)
+		length = read(children.read_fd, ret_path, PATH_MAX - 1);
+	child_set_close(&children);
+	if (length <= 0)
+		return false;
+	ret_path[length] = '\0';
+	return true;
+}
+
+bool mount_find(const char *table, const char *directory, struct mount *ret)
+{
+	char resolved[PATH_MAX];
+
+	return table_search(table, directory, ret) ||
+	       (directory_resolve(directory, resolved) && table_search(table, resolved, ret));
 }

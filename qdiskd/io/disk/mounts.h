@@ -20,8 +20,9 @@ struct mount {
  * if any does.
  *
  * @param table      the path of a file such as /proc/self/mountinfo
- * @param directory  may end with slashes
- * @return false if nothing is mounted there, or the table cannot be read
+ * @param directory  need not be canonical. If the table does not have it as it is, a child process
+ *                   resolves it, for which this function waits about a second at most.
+ * @return false if nothing is mounted there, or the table or the directory cannot be looked up
  */
 bool mount_find(const char *table, const char *directory, struct mount *ret);
 

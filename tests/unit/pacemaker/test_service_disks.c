@@ -2,6 +2,7 @@
 /* Which block devices count as those of a node's services, and how their reads are judged. The tests
  * that need block devices describe them in a private /dev and /sys, and never open them. */
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -75,6 +76,7 @@ static void dev_restore(void)
 	file_remove();
 	(void)umount2("/dev", MNT_DETACH);
 	(void)umount2("/sys", MNT_DETACH);
+	(void)umount2("/run", MNT_DETACH);
 }
 
 static void link_put(const char *path, const char *target)
@@ -113,6 +115,7 @@ static void private_dev(void)
 	is(mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL), 0);
 	is(mount("dev", "/dev", "tmpfs", MS_NODEV, NULL), 0);
 	is(mount("sys", "/sys", "tmpfs", MS_NODEV, NULL), 0);
+	is(mount("run", "/run", "tmpfs", MS_NODEV, NULL), 0); /* for the locks of children */
 	test_after(dev_restore);
 	node_put("/dev/quorum", 100);
 	node_put("/dev/md0", 101);
@@ -149,11 +152,21 @@ static void finds(const char *configured, const char *shown, const char *wanted)
 	assert_string_equal(found, wanted);
 }
 
+/* The directories are in /dev, because that is private. */
+static void directory_leads_to(const char *directory, const char *wanted)
+{
+	char resource[512];
+
+	(void)snprintf(resource, sizeof(resource),
+		       RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "%s")),
+		       directory);
+	finds(resource, RUNS_HERE, wanted);
+}
+
 static void mounts_lead_to(const char *mounts, const char *wanted)
 {
 	put(file, mounts);
-	finds(RESOURCE("Filesystem", PAIR("device", "UUID=1") PAIR("directory", "/dev/shm/db")),
-	      RUNS_HERE, wanted);
+	directory_leads_to("/dev/shm/db", wanted);
 }
 
 #define DB(number, type, source) MOUNT(number, "/dev/shm/db", type, source)
@@ -183,6 +196,31 @@ CASE(uppermost_mount_with_a_device_counts, setup, private_dev(),
      mounts_lead_to(DB("0:50", "autofs", "systemd-1") DB("253:0", "xfs", "/dev/vg/a")
 			    DB("0:51", "overlay", "overlay"),
 		    "/dev/vg/a"))
+CASE(directory_is_resolved_as_the_agent_does, setup, private_dev(), put("/dev/shm/db/file", ""),
+     put(file, DB("253:0", "xfs", "/dev/vg/a")), link_put("/dev/link", "shm/db/"),
+     link_put("/dev/parent", "/dev/shm"), directory_leads_to("/dev/link//", "/dev/vg/a"),
+     directory_leads_to("/dev/parent/db", "/dev/vg/a"),
+     directory_leads_to("/dev//vg/../shm/./db", "/dev/vg/a"), directory_leads_to("/dev/parent", ""),
+     directory_leads_to("/dev/parent/absent", ""))
+
+/* A FUSE file system without a server blocks each lookup until its descriptor is closed. */
+TEST(directory_whose_lookup_hangs_leads_to_the_configured_device, setup)
+{
+	char options[64];
+	int fuse;
+
+	private_dev();
+	is(mknod("/dev/fuse", S_IFCHR | 0600, makedev(10, 229)), 0);
+	is(mount(NULL, "/dev", NULL, MS_REMOUNT, NULL), 0); /* without MS_NODEV */
+	fuse = open("/dev/fuse", O_RDWR | O_CLOEXEC);
+	(void)snprintf(options, sizeof(options), "fd=%d,rootmode=40000,user_id=0,group_id=0", fuse);
+	is(mkdir("/dev/hung", 0700), 0);
+	is(mount("hung", "/dev/hung", "fuse", 0, options), 0);
+	finds(RESOURCE("Filesystem", PAIR("device", "/dev/md0") PAIR("directory", "/dev/hung/db")),
+	      RUNS_HERE, "/dev/md0");
+	fd_close(&fuse);
+}
+
 CASE(only_managed_resources_that_are_active_here_count, setup,
      finds(FILESYSTEM, ON_NODE("2", "id='r' active='true'"), ""),
      finds(FILESYSTEM, ON_NODE("1", "id='r' active='false'"), ""),

@@ -5,7 +5,8 @@
 # the default monitor would not read the device either. healthy.inc describes the clusters.
 #
 # Environment: CASES  the clusters, each as KIND:NODES:POLICY:FAULT. FAULT is "err" or "hang" for the
-#                     loss of all LUNs of the active node, "harmless" for the lesser faults, "brief", or
+#                     loss of all LUNs of the active node, "harmless" for the lesser faults, "brief",
+#                     "indirect" for the same with a label and a symbolic link in the resource, or
 #                     "misleading" for reads that fail or stall while the service works.
 # shellcheck source=tests/integration/cluster/fencing/healthy.inc
 . "$(dirname "$0")/../fencing/healthy.inc"
@@ -16,9 +17,10 @@ DEFAULT_PATH_TIMEOUT_S=150
 
 # This replaces the service of clusters.inc.
 web_service() {
+	local place=(device=/dev/qdata directory="$RIG_DATA")
+	[ "$fault" != indirect ] || place=(device=-Ldata directory=/var/data-link)
 	{
-		primitive data ocf:heartbeat:Filesystem device=/dev/qdata directory="$RIG_DATA" fstype=ext4 \
-			force_unmount=safe
+		primitive data ocf:heartbeat:Filesystem "${place[@]}" fstype=ext4 force_unmount=safe
 		primitive address ocf:heartbeat:IPaddr2 ip="$WEB_ADDRESS" cidr_netmask=24 monitor=10
 		primitive server ocf:rig:web root="$RIG_DATA" monitor=5
 	} | group web | tr -d '\n'
@@ -149,16 +151,21 @@ service_is_undisturbed() {
 # The file system must exist before Pacemaker starts.
 eval "plain_$(declare -f nodes_boot)"
 nodes_boot() {
+	local n
 	plain_nodes_boot "$@" data=$((16 * 1024 * 1024))
-	node_exec 1 mkfs.ext4 -q /dev/qdata
+	node_exec 1 mkfs.ext4 -q -L data /dev/qdata
+	for n in $(all_nodes); do
+		node_exec "$n" mkdir -p "$RIG_DATA"
+		node_exec "$n" ln -s "$RIG_DATA" /var/data-link
+	done
 }
 
 scenario_reset() { :; } # the lesser faults end with a healthy cluster, and the others have their own
 
 if [ -z "${CASES:-}" ]; then
 	CASES=add:2:freeze:brief
-	long_cases=(add:2:freeze:{harmless,misleading,hang,err} add:2:stop:err add:3:stop:{err,harmless}
-		add:4:freeze:err conf:2:freeze:err conf:3:stop:hang)
+	long_cases=(add:2:freeze:{harmless,misleading,indirect,hang,err} add:2:stop:err
+		add:3:stop:{err,harmless} add:4:freeze:err conf:2:freeze:err conf:3:stop:hang)
 	! long_or_skip "${long_cases[@]}" || CASES+=" ${long_cases[*]}"
 fi
 for each in $CASES; do
@@ -170,7 +177,7 @@ for each in $CASES; do
 	server=$(server_pid 1)
 	lun_do maxhang 600
 	data_path maxhang 600
-	if [ "$fault" = brief ]; then
+	if [ "$fault" = brief ] || [ "$fault" = indirect ]; then
 		scenario lost_storage_is_reported_until_it_returns
 	elif [ "$fault" = harmless ]; then
 		scenario loss_of_the_quorum_disk_alone_is_harmless
