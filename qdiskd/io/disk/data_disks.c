@@ -34,14 +34,21 @@ static dev_t device_at(const char *path)
 	return is_in_dev(path) && stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? st.st_rdev : 0;
 }
 
-static void path_add(struct data_disks *set, const char *path)
+static void member_add(struct data_disks *set, const char *path, dev_t mirror)
 {
 	for (unsigned i = 0; i < set->count; i++) {
-		if (strcmp(set->path[i], path) == 0)
+		if (strcmp(set->path[i], path) == 0 && set->mirror[i] == mirror)
 			return;
 	}
-	if (set->count < DATA_DISKS_MAX && strlen(path) < QD_PATH_LEN)
-		(void)snprintf(set->path[set->count++], QD_PATH_LEN, "%s", path);
+	if (set->count == DATA_DISKS_MAX || strlen(path) >= QD_PATH_LEN)
+		return;
+	set->mirror[set->count] = mirror;
+	(void)snprintf(set->path[set->count++], QD_PATH_LEN, "%s", path);
+}
+
+static void path_add(struct data_disks *set, const char *path)
+{
+	member_add(set, path, 0);
 }
 
 void data_disks_add(struct data_disks *set, const char *paths)
@@ -95,6 +102,20 @@ static void mounted_device_add(struct data_disks *set, const struct mount *mount
 	}
 }
 
+/* The table shows only one of the devices of a btrfs. */
+static void source_add(struct data_disks *set, const struct mount *mount)
+{
+	struct data_sys_btrfs btrfs;
+
+	data_sys_btrfs_find(mount->source, device_at(mount->source), &btrfs);
+	if (btrfs.count < 2) {
+		path_add(set, mount->source);
+		return;
+	}
+	for (unsigned i = 0; i < btrfs.count; i++)
+		member_add(set, btrfs.path[i], btrfs.is_redundant ? mount->device : 0);
+}
+
 bool data_disks_add_mount(struct data_disks *set, const char *directory)
 {
 	struct mount mount;
@@ -104,7 +125,7 @@ bool data_disks_add_mount(struct data_disks *set, const char *directory)
 	if (major(mount.device) != 0)
 		mounted_device_add(set, &mount);
 	else if (mount.has_device && is_in_dev(mount.source))
-		path_add(set, mount.source);
+		source_add(set, &mount);
 	return true;
 }
 
@@ -162,6 +183,16 @@ static int readers_run(const struct data_disks *set, int limit_ms, _Atomic int *
 	return rc == -ETIMEDOUT ? 0 : rc;
 }
 
+/* Return true if another device of the same mirror has not failed. */
+static bool is_replaced(const struct data_disks *set, const _Atomic int *state, unsigned device)
+{
+	for (unsigned i = 0; set->mirror[device] && i < set->count; i++) {
+		if (set->mirror[i] == set->mirror[device] && state[i] != QD_STORAGE_FAILS)
+			return true;
+	}
+	return false;
+}
+
 int data_disks_read(const struct data_disks *set, int limit_ms, const char **ret_path)
 {
 	const size_t size = DATA_DISKS_MAX * sizeof(_Atomic int);
@@ -176,7 +207,7 @@ int data_disks_read(const struct data_disks *set, int limit_ms, const char **ret
 	for (unsigned i = 0; rc == 0 && i < set->count; i++) {
 		const int found = state[i];
 
-		if (found > worst) {
+		if (found > worst && !(found == QD_STORAGE_FAILS && is_replaced(set, state, i))) {
 			worst = found;
 			*ret_path = set->path[i];
 		}

@@ -15,6 +15,8 @@ struct data_disks {
 	const char *mounts; /* "/proc/self/mountinfo", or another file in tests */
 	unsigned count;
 	char path[DATA_DISKS_MAX][QD_PATH_LEN];
+	dev_t mirror
+		[DATA_DISKS_MAX]; /* devices that share a number other than 0 replace each other */
 };
 
 /** Add the block devices in a list of paths that are separated by spaces. Anything else is ignored,
@@ -26,7 +28,8 @@ void data_disks_add(struct data_disks *set, const char *paths);
 void data_disks_add_group(struct data_disks *set, const char *group, const char *volume);
 
 /**
- * Add the device that is mounted on a directory. It is added even if it has vanished.
+ * Add the devices of the file system on a directory, even those that have vanished. This takes up to
+ * a second if the lookup of the directory hangs.
  *
  * @return false if nothing is mounted there
  */
@@ -34,7 +37,8 @@ bool data_disks_add_mount(struct data_disks *set, const char *directory);
 
 /**
  * Read the first block of each device with direct I/O, in child processes. At most one process per
- * device stays behind in the kernel, however often this is called; see child_lock_device().
+ * device stays behind in the kernel, however often this is called; see child_lock_device(). A mirror
+ * hangs if one of its devices does, but fails only if all do.
  *
  * @param limit_ms       a read that takes longer hangs. The function returns soon after that time.
  * @param[out] ret_path  a device that is in the worst state, which belongs to `set`; "" if none is lost

@@ -19,4 +19,21 @@ bool data_sys_path(dev_t device, char ret_path[DISCOVER_PATH_MAX]);
  */
 bool data_sys_volume_shows_loss(dev_t volume);
 
+/** The most devices of a btrfs. Further ones are ignored. */
+#define DATA_SYS_BTRFS_MAX 32u
+
+/** The devices of a mounted btrfs, including those that have vanished. */
+struct data_sys_btrfs {
+	bool is_redundant; /* all data survives the loss of one device */
+	unsigned count;
+	char path[DATA_SYS_BTRFS_MAX][DISCOVER_PATH_MAX];
+};
+
+/**
+ * Describe the mounted btrfs that a device belongs to. The count is 0 if there is none.
+ *
+ * @param path, device  the device's file, and its number or 0 if it has vanished
+ */
+void data_sys_btrfs_find(const char *path, dev_t device, struct data_sys_btrfs *ret);
+
 #endif

@@ -221,6 +221,21 @@ TEST(directory_whose_lookup_hangs_leads_to_the_configured_device, setup)
 	fd_close(&fuse);
 }
 
+/* A btrfs on the two volumes, whose data has this profile. */
+#define BTRFS(profile)                                                      \
+	(put("/sys/fs/btrfs/0/devices/other", ""),                          \
+	 links_put("/sys/fs/btrfs/1/devices", "dm-0 dm-1"),                 \
+	 put("/sys/fs/btrfs/1/allocation/data/" profile "/used_bytes", ""), \
+	 node_put("/dev/dm-0", 0), node_put("/dev/dm-1", 1))
+
+CASE(btrfs_leads_to_all_its_devices, setup, private_dev(), BTRFS("raid0"),
+     mounts_lead_to(DB("0:50", "btrfs", "/dev/vg/b"), "/dev/dm-0 /dev/dm-1"), is(set.mirror[0], 0))
+CASE(devices_of_a_redundant_btrfs_form_a_mirror, setup, private_dev(), BTRFS("raid1"),
+     mounts_lead_to(DB("0:50", "btrfs", "/dev/vg/b"), "/dev/dm-0 /dev/dm-1"),
+     is(set.mirror[0], makedev(0, 50)), is(set.mirror[1], makedev(0, 50)))
+CASE(btrfs_is_found_by_a_device_that_has_vanished, setup, private_dev(), BTRFS("raid1"),
+     links_put("/sys/fs/btrfs/1/devices", "sdx"),
+     mounts_lead_to(DB("0:50", "btrfs", "/dev/sdx"), "/dev/dm-0 /dev/dm-1 /dev/sdx"))
 CASE(only_managed_resources_that_are_active_here_count, setup,
      finds(FILESYSTEM, ON_NODE("2", "id='r' active='true'"), ""),
      finds(FILESYSTEM, ON_NODE("1", "id='r' active='false'"), ""),
@@ -287,3 +302,22 @@ CASE(error_that_is_not_the_storage_s_is_no_loss, setup, needs_root(),
      reads_as(work_dir, QD_STORAGE_NOT_LOST))
 CASE(device_that_blocks_hangs, setup, needs_root(), file_remove(), is(mkfifo(file, 0600), 0),
      reads_as(file, QD_STORAGE_HANGS))
+
+/* The first device has vanished, and belongs to mirror 1. */
+static void pair_reads_as(const char *second, dev_t mirror, enum qd_storage wanted)
+{
+	const char *lost;
+
+	set = (struct data_disks){ .count = 2,
+				   .path = { "/dev/vanished" },
+				   .mirror = { 1, mirror } };
+	(void)snprintf(set.path[1], sizeof(set.path[1]), "%s", second);
+	is(data_disks_read(&set, wanted == QD_STORAGE_HANGS ? 100 : 30000, &lost), wanted);
+}
+
+CASE(mirror_fails_only_if_all_its_devices_do, setup, needs_root(),
+     pair_reads_as(work_dir, 1, QD_STORAGE_NOT_LOST),
+     pair_reads_as("/dev/gone", 1, QD_STORAGE_FAILS), pair_reads_as(work_dir, 2, QD_STORAGE_FAILS),
+     pair_reads_as(work_dir, 0, QD_STORAGE_FAILS))
+CASE(mirror_hangs_if_one_of_its_devices_does, setup, needs_root(), file_remove(),
+     is(mkfifo(file, 0600), 0), pair_reads_as(file, 1, QD_STORAGE_HANGS))
