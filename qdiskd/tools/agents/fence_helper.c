@@ -25,6 +25,7 @@
 
 #define CRM_MON_TIMEOUT_MS 10000u
 #define DATA_READ_LIMIT_MS 3000
+#define SLOW_READ_LIMIT_MS 25000 /* the first result must last; see daemon/monitor_storage.c */
 
 static void note_send(void *arg, enum fence_msg kind, const char *text)
 {
@@ -92,22 +93,33 @@ static enum fence_outcome task_links(struct fence_session *s)
 	return FENCE_SUCCEEDED;
 }
 
+/* Report the state of the devices, and return it or a negative errno. */
+static int storage_report(struct fence_session *s, const struct data_disks *disks, int limit_ms)
+{
+	const char *path;
+	const int state = data_disks_read(disks, limit_ms, &path);
+
+	if (state >= 0)
+		fence_log(s, FENCE_MSG_RESULT, "%d %s", state, path);
+	return state;
+}
+
+/* A hang is reported early, because that starts its timeout. A second result ends it if the storage is
+ * merely slow. */
 static enum fence_outcome task_storage(struct fence_session *s)
 {
 	static struct data_disks disks; /* large */
 	const struct cib *cib = fence_session_cib(s);
-	const char *path;
 	int state;
 
 	disks.mounts = "/proc/self/mountinfo";
 	if (!cib || pacemaker_disks_fetch(&s->runner, cib, s->task.self_id, CRM_MON_TIMEOUT_MS,
 					  &disks) != 0)
 		return FENCE_FAILED;
-	state = data_disks_read(&disks, DATA_READ_LIMIT_MS, &path);
-	if (state < 0)
-		return FENCE_FAILED;
-	fence_log(s, FENCE_MSG_RESULT, "%d %s", state, path);
-	return FENCE_SUCCEEDED;
+	state = storage_report(s, &disks, DATA_READ_LIMIT_MS);
+	if (state == QD_STORAGE_HANGS)
+		state = storage_report(s, &disks, SLOW_READ_LIMIT_MS);
+	return state < 0 ? FENCE_FAILED : FENCE_SUCCEEDED;
 }
 
 /* An administrator may have unfenced the node since the daemon's last attempt. */

@@ -141,6 +141,15 @@ renamed_device_is_still_read() {
 	node_exec 1 mv /dev/renamed /dev/qdata
 }
 
+# Each end of the report restarts the timeout.
+slow_reads_end_the_report_when_they_succeed() {
+	data_path 1 delay=5000
+	lun_path 1 err
+	await 30 reports_loss 2
+	await 30 reports_no_loss 2
+	service_is_undisturbed
+}
+
 service_is_undisturbed() {
 	luns all ok
 	await 90 status_is 1 .safe true
@@ -186,6 +195,7 @@ for each in $CASES; do
 	elif [ "$fault" = misleading ]; then
 		scenario failing_volume_of_a_group_is_a_loss_unless_it_is_a_snapshot
 		scenario renamed_device_is_still_read
+		scenario slow_reads_end_the_report_when_they_succeed
 	else
 		scenario service_leaves_the_node_that_has_lost_its_storage
 	fi
