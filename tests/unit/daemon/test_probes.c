@@ -222,11 +222,14 @@ CASE(master_asks_the_fencer_only_while_another_partition_exists, pacemaker_must_
      is(history_reads, 1), d.engine.state.partition.separated = 0, probes_tick(&d),
      is(history_reads, 1))
 
-TEST(agent_may_outlast_an_operation_that_has_timed_out, pacemaker_must_fence)
+/* The timeout is 20 seconds. */
+CASE(agent_that_the_fencer_has_killed_is_not_awaited, pacemaker_must_fence,
+     heard(QD_NEWS_FAILED, 2, 21000),
+     assert_true(d.engine.probe.progress.has_failed && is_idle_with(0)))
+
+TEST(agent_may_outlast_a_request_that_the_fencer_has_given_up, pacemaker_must_fence)
 {
-	heard(QD_NEWS_FAILED, 2, 19000);
-	assert_true(d.engine.probe.progress.has_failed && is_idle_with(0));
-	heard(QD_NEWS_FAILED, 2, 20000);
+	heard(QD_NEWS_FAILED, 2, 24000);
 	for (unsigned s = 0; s < 40; s++)
 		assert_false(is_idle_with(0));
 	assert_true(is_idle_with(0));
