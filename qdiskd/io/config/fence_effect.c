@@ -24,10 +24,9 @@ enum fence_effect fence_effect_of(const char *agent, bool isolates,
 
 bool fence_args_cut_network(const char *args)
 {
-	char value[CLUSTERCONF_WORD_LEN];
+	char value[1];
 
-	return agent_args_get(args, FENCE_NETWORK_KEYS, value, sizeof(value)) &&
-	       !qd_text_is_one_of(value, strlen(value), "0 no off false");
+	return agent_args_get(args, FENCE_NETWORK_KEYS, value, sizeof(value));
 }
 
 bool fence_device_unfences(const struct qd_config *config, const struct qd_config_node *node,

@@ -8,11 +8,12 @@
 
 #include "agent_metadata.h"
 
-/** The parameter with which fence_azure_arm cuts only the network, in both spellings. */
+/** The parameter with which fence_azure_arm cuts only the network, in both spellings. The agent looks only
+ * whether it is present, so even "false" turns it on. */
 #define FENCE_NETWORK_KEYS "network_fencing network-fencing"
 
 /** The parameters with which an agent reports "off" for a machine that it cannot find, or that is only
- * cut off, in every spelling. The agents look only whether one is present, so even "false" turns it on. */
+ * cut off, in every spelling. Their values do not matter either. */
 #define FENCE_LOOSE_OFF_KEYS \
 	"missing_as_off missing-as-off missing_as-off missing-as_off " FENCE_NETWORK_KEYS
 

@@ -56,7 +56,7 @@ static void parameters_read(const xmlNode *e, struct cib_device *device)
 	if (!device->address[0])
 		cib_name_copy(device->address, cib_value_below(e, "ip ipaddr"), "");
 	device->isolates |= cib_may_be(e, "provides", "unfencing") ||
-			    cib_may_differ(e, FENCE_NETWORK_KEYS, CIB_FALSE);
+			    cib_may_differ(e, FENCE_NETWORK_KEYS, /* values */ "");
 	device->delayed |= cib_longest_ms(e, CIB_DEVICE_DELAYS) > 0;
 	device->cycles |= cib_may_be(e, "method", "cycle") &&
 			  !agent_has_trait(device->agent, AGENT_CYCLES_BY_DESIGN);

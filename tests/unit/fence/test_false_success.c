@@ -80,6 +80,8 @@ CASE(condition_alone_does_not_count_as_fencing, agents_setup,
 CASE(agent_without_metadata_is_not_power_fencing, agents_setup,
      is(fence_2("site=1"), QD_FENCE_FABRIC), has(notes, "\nfence n2 success\n"),
      has(notes, "is known to cut the power"))
+CASE(network_fencing_is_on_even_if_it_is_false, agents_setup,
+     is(fence_2("a=1\nnetwork_fencing=false"), QD_FENCE_FABRIC))
 CASE(network_fencing_is_not_power_fencing, agents_setup,
      is(fence_2("a=1\nnetwork_fencing=on"), QD_FENCE_FABRIC))
 CASE(method_that_only_turns_on_fails_and_is_not_run, agents_setup,
@@ -288,7 +290,8 @@ static bool has_power_device(const char *devices)
 TEST(device_that_isolates_by_its_attributes_is_no_power_device, agents_setup)
 {
 	plan(&config, 1, "-");
-	assert_true(has_power_device(DEVICE("d", "fence_test", NVPAIR("network_fencing", "0"))));
+	assert_true(has_power_device(DEVICE("d", "fence_test", NVPAIR("lanplus", "1"))));
+	assert_false(has_power_device(DEVICE("d", "fence_test", NVPAIR("network_fencing", "0"))));
 	assert_false(has_power_device(DEVICE("d", "fence_test", NVPAIR("network_fencing", "1"))));
 }
 

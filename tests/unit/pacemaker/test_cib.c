@@ -149,7 +149,7 @@ TEST(own_role_of_a_device_takes_precedence_over_its_template)
 
 TEST(device_that_leaves_the_node_running_is_recognized)
 {
-	assert_false(device_of(BMC(NVPAIR("network_fencing", "off")))->isolates);
+	assert_true(device_of(BMC(NVPAIR("network_fencing", "off")))->isolates);
 	assert_true(device_of(BMC(NVPAIR("network_fencing", "on")))->isolates);
 	assert_true(
 		device_of(PRIMITIVE("fence_x", META(NVPAIR("provides", "unfencing"))))->isolates);
