@@ -105,8 +105,10 @@ void sim_check_fenced_once(struct sim_world *w, const struct sim_node *n, uint32
 		    !is_undisturbed_since(n, since) || !is_undisturbed_since(by, since))
 			continue;
 
-		/* The scheduler's reboot is what turns that victim on again. */
-		if (c->only_off && w->now >= c->acts_at && qd_has(n->pacemaker.pending, id))
+		/* The scheduler's reboot is what turns that victim on again. The same fencer queues it
+		 * behind the "off". */
+		if (c->only_off && (w->now >= c->acts_at || n == by) &&
+		    qd_has(n->pacemaker.pending, id))
 			continue;
 
 		/* The fencers' news travels through corosync. */

@@ -455,6 +455,7 @@ void proof_step(struct qd_state *s, const struct qd_input *in, struct qd_actions
 	struct qd_proofs *p = &s->proofs;
 
 	own_corosync_watch(s, in->now_ms, out);
+	p->fenced_early &= ~s->cs.members;
 	if (!s->params.death_proofs && !p->ends_wait)
 		return;
 	if (!s->liveness.msg.probe)

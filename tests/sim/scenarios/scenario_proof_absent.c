@@ -126,3 +126,20 @@ SCENARIO(last_node_switches_on_a_node_that_is_off_although_another_cannot_be_fen
 		EXPECT(s.freezes || w->node[1].co.reported_quorate, "the majority has no quorum");
 	}
 }
+
+/* The majority runs on without the disk, and its Pacemaker fences node 4. */
+SCENARIO(false_proof_for_one_node_leaves_the_lead_to_the_others)
+{
+	struct sim_setup s = setup_of(4, false, false);
+
+	s.fence_min_ms = s.fence_max_ms = 5000;
+	cluster_start(w, s, 1);
+	w->setup.devices_say_off = w->setup.wrong_plugs = qd_bit(2);
+	w->node[3].pacemaker.operation_ms = 1000;
+	for (uint32_t i = 0; i < 3; i++)
+		w->node[i].hang_until = SIM_NEVER;
+	sim_stage_networks(w, "aaab");
+	sim_stage_wait(w, 60000);
+	EXPECT(fencings_of(w, 2), "the device has not been believed");
+	EXPECT(!w->node[3].on && w->node[0].on && w->node[2].on, "the majority has not won");
+}
