@@ -67,7 +67,7 @@ expected_failure() {
 intended_difference() {
 	local tko="a node that has missed tko heartbeats is fenced"
 	# No single fault of a workload is excused.
-	[[ $2 != *:*:*:*:*:* || $2 == *_and_disk:* ]] || return 0
+	[[ $2 != *:*:*:*:*:* || $2 == pause_and_disk:* ]] || return 0
 	[[ $2 != request_without_qdiskd:*:3:???? ]] || echo "restarts downtime: a DC without qdiskd lacks the vote, and stops the services"
 	case $1:$2 in
 	classic:short_pause,5:1:1:2:fast) echo "restarts: $tko" ;;
@@ -82,7 +82,7 @@ intended_difference() {
 	conf:short_cable_with_disk,4.5:*) echo "restarts resets: once corosync has dropped a silent node, qdiskd fences it a second sooner than Pacemaker" ;;
 	conf:lost_disk:*) echo "restarts resets downtime: a node that has lacked the disk for path_timeout is fenced" ;;
 	conf:link_to_room_with_disk,*:[35]:????) echo "downtime: without outage mode, the room with the disk wins" ;;
-	*:power_after_disk_loss:* | *_and_disk:*:2:fast* | *:request_without_qdiskd:*:2:fast)
+	*:pause_and_disk:*:2:fast* | *:request_without_qdiskd:*:2:fast)
 		echo "downtime: the survivor waits for its round in the race" ;;
 	add:*) ;;
 	*:power_and_disk:*:3:fast* | *:lost_disk_after_power:*) echo "lost restarts: three nodes have no outage mode" ;;
@@ -628,7 +628,6 @@ fault_back_end_switch_with_disk() {
 }
 
 # The node and the storage server lose power together, as on one power strip or one hypervisor.
-prepare_power_and_disk() { LAG_S=75; } # the survivor must wait for its round in the race
 fault_power_and_disk() {
 	disk_dies "$(all_nodes)"
 	fault_power "$1"
@@ -636,7 +635,7 @@ fault_power_and_disk() {
 }
 
 # The same, but the node only hangs, so that the survivor must really turn it off.
-prepare_pause_and_disk() { prepare_power_and_disk; }
+prepare_pause_and_disk() { LAG_S=75; } # the survivor must wait for its round in the race
 fault_pause_and_disk() {
 	disk_dies "$(all_nodes)"
 	fault_pause "$1"

@@ -239,7 +239,7 @@ device_that_reports_too_early_is_not_proven() {
 }
 
 short_fence_delay_is_reported() {
-	fence_delay_set 5s
+	setting_add fence_delay 5s
 	drill_start 1 n2
 	drilled_node_returns 2
 	drill_ends 3

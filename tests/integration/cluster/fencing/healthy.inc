@@ -33,11 +33,11 @@ kinds_choose() {
 reloads_of() { grep -c 'configuration reloaded' "$RIG_ST/n$1/qdiskd.out" || :; }
 has_more_reloads() { [ "$(reloads_of "$1")" -gt "$2" ]; }	# NODE EARLIER_RELOADS
 
-# fence_delay_set TIME [NODE...]: add the setting to the corosync.conf of these nodes, or of all nodes.
-fence_delay_set() {
-	local n reloads=() nodes=${*:2}
+# setting_add NAME VALUE [NODE...]: add the setting to the corosync.conf of these nodes, or of all nodes.
+setting_add() {
+	local n reloads=() nodes=${*:3}
 	for n in ${nodes:=$(all_nodes)}; do
-		node_exec "$n" sed -i --follow-symlinks "s/^\s*qdisk {/&\nfence_delay: $1/" /etc/corosync/corosync.conf
+		node_exec "$n" sed -i --follow-symlinks "s/^\s*qdisk {/&\n$1: $2/" /etc/corosync/corosync.conf
 		reloads[n]=$(reloads_of "$n")
 	done
 	node_exec 1 corosync-cfgtool -R > /dev/null
@@ -53,7 +53,7 @@ cluster_replace() {
 	set -E
 	trap '[ "$BASH_SUBSHELL" != 0 ] || { trap - ERR; set_up_failed cluster_make; }' ERR
 	cluster_make "$@"
-	[[ $1:$2 != add:2 || -z ${SHORT_RACES:-} ]] || fence_delay_set 5s
+	[[ $1:$2 != add:2 || -z ${SHORT_RACES:-} ]] || setting_add fence_delay 5s
 	trap - ERR
 	set +E
 	lateness_end

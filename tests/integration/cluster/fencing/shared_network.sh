@@ -71,7 +71,7 @@ reports_difference() { qdisk_status "$1" '.problems[].text' | grep -q 'fence_del
 pair_with_different_delays_resets_only_one_node() {
 	second_network
 	node_exec 1 sed -i --follow-symlinks '/fence_delay/d' /etc/corosync/corosync.conf
-	fence_delay_set 10s 1
+	setting_add fence_delay 10s 1
 	await 20 reports_difference 2
 	shared_cable_down "1 2"
 	disk_was_hit 1
@@ -85,7 +85,7 @@ pair_with_different_delays_resets_only_one_node() {
 majority_without_the_disk_has_fence_delay_to_fence_the_minority() {
 	local server
 	second_network
-	! has_disk || fence_delay_set 45s
+	! has_disk || setting_add fence_delay 45s
 	server=$(server_pid 1)
 	cable_down 3
 	disk_path "1 2" hang rw
