@@ -58,7 +58,8 @@
 #define FENCE_TASK_LINKS "links"
 
 /** Read the block devices of this node's services. The FENCE_MSG_RESULT has an enum qd_storage in
- * decimal, a space, and the path of a device that is lost. There is none if Pacemaker does not answer. */
+ * decimal, a space, and the path of a device that is lost. There is none if Pacemaker does not answer,
+ * and a second one follows a hang. */
 #define FENCE_TASK_STORAGE "storage"
 
 /** The tasks on the record of a node's false success. Each sends a FENCE_MSG_RESULT with four parts: 1
