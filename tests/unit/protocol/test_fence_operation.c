@@ -77,6 +77,9 @@ CASE(methods_run_if_the_fencer_hangs, with_methods, pacemaker_is_fencing(),
      m.in.probe.progress.stated_ms = m.tick_ms, cycles(3 * SECOND), stage_is(METHODS))
 CASE(no_request_follows_a_pending_operation_that_fails, with_devices, pacemaker_is_fencing(),
      hears(FAILED), is(m.logged[QD_LOGMSG_FENCE_FAILED], 1), is(m.fences, 0))
+CASE(pending_operation_that_ends_without_news_is_no_failure, with_devices, pacemaker_is_fencing(),
+     m.in.probe.progress.pending = 0, cycle(), stage_is(IDLE), cycles(SECOND + 1),
+     stage_is(REQUEST), is(m.logged[QD_LOGMSG_FENCE_FAILED], 0))
 CASE(operation_that_stays_pending_for_good_does_not_prevent_fencing, with_devices,
      pacemaker_is_fencing(), cycles(10 * SECOND + 1), stage_is(REQUEST))
 CASE(request_of_a_node_that_has_left_is_not_waited_for, with_devices, pacemaker_is_fencing(),

@@ -195,7 +195,7 @@ fencing_that_began_before_qdiskd_started_is_repeated() {
 	: > "$RIG_ST/refuses.pdu2"
 	rm "$RIG_ST/holds.pdu2"
 	await 60 fenced_once 2 "$since"
-	await $((3 * TAKEOVER_S)) log_grown 1 "fence node n2 failed" $((failures + 1))
+	await $((3 * TAKEOVER_S)) log_grown 1 "fence node n2 failed" "$failures"
 	waits_for_fencing 1
 	rm "$RIG_ST/refuses.pdu2"
 	takes_over 1
