@@ -179,6 +179,8 @@ static enum fence_outcome operation_request(struct fence_session *s)
 	struct runner_job job;
 	int code;
 
+	if (fence_is_unwanted())
+		return FENCE_FAILED;
 	if (halved) {
 		/* From here on, the daemon must let this process run to its end. */
 		fence_signals_defer();

@@ -26,20 +26,17 @@ int fence_open(struct fence *f, struct runner *runner, fence_event_fn on_event,
 	return f->event_fd < 0 ? -errno : 0;
 }
 
-/* Return true if the helper may have turned a device off that it has yet to turn on. Before it asks
- * Pacemaker for that, it names the agent. */
-static bool job_switches(const struct fence_job *job)
-{
-	return job->order.task == QD_TASK_METHODS || job->agent[0];
-}
-
+/* A request gets no SIGTERM, which would end the wait for Pacemaker's result. The loss of its reader keeps
+ * it from starting anything more. */
 void fence_close(struct fence *f)
 {
 	for (uint32_t i = 0; i < QD_NODE_MAX; i++) {
 		struct fence_job *job = &f->job[i];
 
-		if (job->helper.running && job_switches(job))
+		if (job->helper.running && job->order.task == QD_TASK_METHODS)
 			runner_detach(f->runner, job->helper.slot);
+		else if (job->helper.running && job->order.task == QD_TASK_REQUEST)
+			runner_release(f->runner, job->helper.slot);
 		else
 			fence_helper_cancel(&job->helper, f->runner);
 		job->helper.running = false;

@@ -56,7 +56,7 @@ int fence_open(struct fence *f, struct runner *runner, fence_event_fn on_event,
 	       fence_msg_fn on_message, void *arg);
 
 /** Release `f` without reporting results. A fence method that is running completes by itself, and so
- * does a reboot in halves. Call runner_close() next. */
+ * does a request that Pacemaker has received. Call runner_close() next. */
 void fence_close(struct fence *f);
 
 /**

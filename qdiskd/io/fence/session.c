@@ -2,6 +2,7 @@
 /* The context of a series of fencing commands. See session.h. */
 #include "session.h"
 
+#include <poll.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -50,6 +51,15 @@ void fence_signals_defer(void)
 	(void)sigprocmask(SIG_BLOCK, &set, NULL); /* cannot fail: the arguments are valid */
 }
 
+void fence_caller_outlive(void)
+{
+	sigset_t set;
+
+	(void)sigemptyset(&set);
+	(void)sigaddset(&set, SIGPIPE);
+	(void)sigprocmask(SIG_BLOCK, &set, NULL); /* cannot fail: the arguments are valid */
+}
+
 bool fence_stop_requested(void)
 {
 	sigset_t pending;
@@ -61,6 +71,13 @@ bool fence_stop_requested(void)
 			return true;
 	}
 	return false;
+}
+
+bool fence_is_unwanted(void)
+{
+	struct pollfd output = { .fd = STDOUT_FILENO };
+
+	return fence_stop_requested() || (poll(&output, 1, 0) > 0 && (output.revents & POLLERR));
 }
 
 void fence_log(const struct fence_session *s, enum fence_msg kind, const char *format, ...)

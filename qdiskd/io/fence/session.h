@@ -88,8 +88,14 @@ void fence_session_free(struct fence_session *s);
  * a safe point. Call this before the session runs its first command. */
 void fence_signals_defer(void);
 
+/** Block only SIGPIPE, so that the process outlives the reader of its messages, but not a SIGTERM. */
+void fence_caller_outlive(void);
+
 /** Return true if one of the signals that fence_signals_defer() blocks has arrived. */
 bool fence_stop_requested(void);
+
+/** Return true if fence_stop_requested(), or if stdout is a pipe that has lost its reader. */
+bool fence_is_unwanted(void);
 
 /** Return Pacemaker's configuration, which belongs to the session, or NULL if it is absent or cannot
  * be read. It is read on first use, and a read error is reported once. */

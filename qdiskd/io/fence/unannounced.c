@@ -135,7 +135,7 @@ enum fence_outcome fence_unannounced_off(struct fence_session *s, uint64_t timeo
 
 	/* From here on, the daemon must let this process run to its end. */
 	fence_signals_defer();
-	for (uint32_t i = 0; i < count && !fence_stop_requested(); i++) {
+	for (uint32_t i = 0; i < count && !fence_is_unwanted(); i++) {
 		const int code = level_turn_off(s, levels[i], timeout_ms);
 
 		if (code == 0)
@@ -144,8 +144,8 @@ enum fence_outcome fence_unannounced_off(struct fence_session *s, uint64_t timeo
 	}
 
 	/* The fencer can also have another member use a device. */
-	return (refused || cib->node_count > 2) && !fence_stop_requested() ? FENCE_UNDEFINED
-									   : FENCE_FAILED;
+	return (refused || cib->node_count > 2) && !fence_is_unwanted() ? FENCE_UNDEFINED
+									: FENCE_FAILED;
 }
 
 /* ---- Afterward ---- */

@@ -230,14 +230,19 @@ void runner_terminate(struct runner *r, uint32_t slot)
 	runner_signal(r, slot, SIGTERM);
 }
 
-void runner_detach(struct runner *r, uint32_t slot)
+void runner_release(struct runner *r, uint32_t slot)
 {
 	if (slot >= RUNNER_SLOTS || r->slot[slot].state != RUNNER_RUNNING)
 		return;
-	runner_terminate(r, slot);
 	fd_close(&r->slot[slot].output_fd);
 	r->slot[slot].state = RUNNER_DYING;
 	r->slot[slot].done = NULL;
+}
+
+void runner_detach(struct runner *r, uint32_t slot)
+{
+	runner_terminate(r, slot);
+	runner_release(r, slot);
 }
 
 /* ---- Completion ---- */

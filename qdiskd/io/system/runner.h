@@ -171,9 +171,12 @@ void runner_signal(const struct runner *r, uint32_t slot, int number);
 void runner_terminate(struct runner *r, uint32_t slot);
 
 /**
- * Ask a command to exit as runner_terminate() does, and stop tracking it, so that runner_close()
- * does not kill it. Call this only directly before runner_close().
+ * Close the pipe of a command's output and stop tracking the command, so that runner_close() does not
+ * kill it. Call this only directly before runner_close().
  */
+void runner_release(struct runner *r, uint32_t slot);
+
+/** Call runner_terminate() and runner_release(). */
 void runner_detach(struct runner *r, uint32_t slot);
 
 /**

@@ -40,6 +40,12 @@ static enum fence_outcome task_methods(struct fence_session *s)
 	return fence_methods(s);
 }
 
+static enum fence_outcome task_request(struct fence_session *s)
+{
+	fence_caller_outlive();
+	return fence_pacemaker_request(s);
+}
+
 static enum fence_outcome update_outcome(int code)
 {
 	if (code == PACEMAKER_NOT_RUNNING || code == PACEMAKER_NOT_INSTALLED)
@@ -148,7 +154,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_METHODS, task_methods },
 		{ FENCE_TASK_CONFIRM, fence_pacemaker_confirm },
 		{ FENCE_TASK_ACCEPT, fence_pacemaker_accept },
-		{ FENCE_TASK_PACEMAKER, fence_pacemaker_request },
+		{ FENCE_TASK_PACEMAKER, task_request },
 		{ FENCE_TASK_WAKE, task_wake },
 		{ FENCE_TASK_TERMINATE, task_terminate },
 		{ FENCE_TASK_SPARE, task_spare },
