@@ -22,6 +22,7 @@
 #include "events.h"
 #include "exit_status.h"
 #include "fence_proof.h"
+#include "fence_situation.h"
 #include "fence_trust.h"
 #include "fencing.h"
 #include "fencing_input.h"
@@ -79,6 +80,16 @@ static void op_alarm(void *ctx, uint64_t at_ms)
 	if (at_ms == 0)
 		at.it_value.tv_nsec = 1; /* 0 would disarm the timer */
 	(void)timerfd_settime(d->alarm_fd, TFD_TIMER_ABSTIME, &at, NULL);
+}
+
+/* ---- The disk ---- */
+
+static void op_write(void *ctx, uint32_t slot, const void *bytes, size_t size, bool durable)
+{
+	const struct daemon *d = ctx;
+
+	fence_situation_before_write(&d->fence_situation, &d->engine.state);
+	disk_io_write(ctx, slot, bytes, size, durable);
 }
 
 /* ---- Corosync ---- */
@@ -263,6 +274,7 @@ static int parts_open(struct daemon *d)
 			      RUN_DIR "/votes-settled", &d->cs);
 	if (rc != 0)
 		return rc;
+	d->fence.defaults.record_dir = RUN_DIR;
 	fence_configure(&d->fence, &d->config, d->params.node_id);
 	fence_monitor_reset(d);
 	daemon_status_file_open(d);
@@ -336,6 +348,8 @@ int engine_ops_open(struct daemon *d)
 	if (rc == 0)
 		rc = file_map_word(RUN_DIR "/startup", &startup);
 	if (rc == 0)
+		rc = file_map_word(RUN_DIR "/peer", &d->fence_situation.peer_incarnation);
+	if (rc == 0)
 		rc = parts_open(d);
 	if (rc == 0)
 		rc = parts_watch(d);
@@ -347,7 +361,7 @@ int engine_ops_open(struct daemon *d)
 		.clock = op_clock,
 		.random = op_random,
 		.read = disk_io_read,
-		.write = disk_io_write,
+		.write = op_write,
 		.corosync = op_corosync,
 		.vote = op_vote,
 		.unregister = op_unregister,

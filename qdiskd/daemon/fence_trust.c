@@ -126,6 +126,7 @@ static void task_start_if_idle(struct daemon *d, uint32_t id, uint64_t now_ms)
 		name = t->was_distrusted ? FENCE_TASK_TRUST_REVOKE : FENCE_TASK_TRUST_RESTORE;
 	(void)snprintf(digest, sizeof(digest), "%" PRIx32, t->adopted_digest[id - 1]);
 	task.proof = qd_has(t->adopted, id) ? digest : NULL;
+	task.record_dir = d->fence.defaults.record_dir;
 	t->helper = (struct fence_helper){ .on_message = on_message, .done = on_done, .arg = d };
 	if (fence_helper_start(&t->helper, &d->runner, name, &task, now_ms) != 0)
 		on_done(d, FENCE_FAILED, now_ms);

@@ -10,6 +10,7 @@
 #include "context.h"
 #include "daemon.h"
 #include "events.h"
+#include "fence_situation.h"
 #include "log_backoff.h"
 #include "monitor_fence.h"
 #include "pacemaker_watch.h"
@@ -21,6 +22,7 @@
 void fencing_order(void *ctx, uint32_t node_id, struct qd_fence_order order)
 {
 	struct daemon *d = ctx;
+	char situation[FENCE_SITUATION_LEN];
 
 	if (order.task == QD_TASK_NONE) {
 		fence_stop(&d->fence, node_id);
@@ -29,6 +31,8 @@ void fencing_order(void *ctx, uint32_t node_id, struct qd_fence_order order)
 	fence_monitor_stop(d); /* a device may allow only one session */
 	fence_start(&d->fence, node_id, daemon_node_name(d, node_id), order,
 		    d->pacemaker.survey.action_off);
+	if (fence_situation_describe(&d->fence_situation, &d->engine.state, node_id, situation))
+		fence_set_situation(&d->fence, node_id, situation);
 }
 
 void fencing_on_result(void *arg, struct qd_fence_event event)

@@ -10,6 +10,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include "io/system/clock.h"
+
 /* Starting a process takes about a millisecond, and the main loop has other work. */
 #define STARTS_PER_DISPATCH 4u
 
@@ -22,6 +24,7 @@ int fence_open(struct fence *f, struct runner *runner, fence_event_fn on_event,
 	f->on_message = on_message;
 	f->arg = arg;
 	f->defaults = fence_task_of(NULL, /* node_id */ 0, /* self_id */ 0, "");
+	f->defaults.daemon_id = clock_now_us();
 	f->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	return f->event_fd < 0 ? -errno : 0;
 }
@@ -128,6 +131,7 @@ static void job_begin(struct fence_job *job, uint64_t now_ms)
 	task.answers_early = job->order.answers_early;
 	task.keeps_off = job->order.keeps_off;
 	task.unannounced = job->order.unannounced;
+	task.situation = job->situation[0] ? job->situation : NULL;
 	job->state = FENCE_RUNNING;
 	rc = fence_helper_start(&job->helper, f->runner, names[job->order.task], &task, now_ms);
 	if (rc == 0)
@@ -179,6 +183,12 @@ void fence_start(struct fence *f, uint32_t node_id, const char *name, struct qd_
 	};
 	(void)snprintf(job->name, sizeof(job->name), "%s", name);
 	(void)eventfd_write(f->event_fd, 1); /* cannot fail: the counter is small */
+}
+
+void fence_set_situation(struct fence *f, uint32_t node_id, const char *situation)
+{
+	assert(qd_bit(node_id) && f->job[node_id - 1].state == FENCE_QUEUED);
+	(void)snprintf(f->job[node_id - 1].situation, FENCE_SITUATION_LEN, "%s", situation);
 }
 
 void fence_stop(struct fence *f, uint32_t node_id)

@@ -34,6 +34,8 @@ struct fence_job {
 	char name[QD_NODE_NAME_LEN];  /* of the node */
 	char agent[QD_NODE_NAME_LEN]; /* the agent that was started last; "" if none */
 	uint32_t method, device;      /* the position of that agent, counted from 0 */
+
+	char situation[FENCE_SITUATION_LEN]; /* see fence_set_situation(); "" if it is unknown */
 };
 
 /** The tasks for all nodes. Use it from the main thread only. */
@@ -82,6 +84,14 @@ void fence_dispatch(struct fence *f, uint64_t now_ms);
  */
 void fence_start(struct fence *f, uint32_t node_id, const char *name, struct qd_fence_order order,
 		 bool leave_off);
+
+/**
+ * Let the task that fence_start() has just queued share its result with other daemons; see fence_once().
+ * That also needs defaults.record_dir.
+ *
+ * @param situation  from fence_situation_describe(); it is copied
+ */
+void fence_set_situation(struct fence *f, uint32_t node_id, const char *situation);
 
 /**
  * End the node's task early, if it has one. The running agent completes, and devices that were turned

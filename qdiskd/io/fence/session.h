@@ -6,6 +6,7 @@
  *	methods.c	fence and unfence a node with its devices in cluster.conf
  *	halves.c	report a fencing between the two halves of a reboot, and repeat the second
  *	keep_off.c	find out whether somebody has switched off a node that is to stay off
+ *	record.c	hand the result of a fencing to the next daemon
  *	device_test.c	test those devices, and record the ones that cannot be trusted
  *	by_pacemaker.c	have Pacemaker fence a node with its devices in the CIB
  *	unannounced.c	turn a node off with those devices, and leave its fencing to the scheduler
@@ -244,6 +245,25 @@ enum fence_outcome fence_unfence(struct fence_session *s, bool leave_to_pacemake
  * Return true if the task's node has an <unfence> device that Pacemaker does not unfence itself.
  */
 bool fence_unfence_needed(struct fence_session *s);
+
+/* ---- record.c ---- */
+
+/** Fence the task's node, as fence_methods() and fence_pacemaker_request() do. */
+typedef enum fence_outcome (*fence_switch_fn)(struct fence_session *s);
+
+/**
+ * Call `run` and record its outcome for the next daemon, unless the helper of an earlier daemon has cut the
+ * node's power in the same situation, at most fence_operation_limit_ms() ago. Wait as long for such a helper
+ * that has no outcome yet. A record is used once. Without task.situation and task.record_dir, only call
+ * `run`.
+ *
+ * @return the outcome of `run`; FENCE_POWERED_OFF from the record; FENCE_FAILED if the awaited helper has
+ *         not fenced the node, or if fence_is_unwanted() by then
+ */
+enum fence_outcome fence_once(struct fence_session *s, fence_switch_fn run);
+
+/** Remove the record of the task's node, if there is one. */
+void fence_record_discard(const struct fence_session *s);
 
 /* ---- device_test.c ---- */
 

@@ -6,6 +6,7 @@
 #include "task.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -79,6 +80,16 @@ static void node_write(FILE *out, const struct qd_config *config, uint32_t node_
 	devices_write(out, config, node->unfence, node->unfence_count);
 }
 
+/* These have the form of flags, so that a helper of an older release ignores them. */
+static void record_flags_write(FILE *out, const struct fence_task *task)
+{
+	if (task->record_dir)
+		(void)fprintf(out, "records=%s\n", task->record_dir);
+	if (task->situation)
+		(void)fprintf(out, "situation=%s\ndaemon=%" PRIu64 "\n", task->situation,
+			      task->daemon_id);
+}
+
 /* Return the description, which the caller frees, or NULL if there is no memory. */
 static char *task_describe(const struct fence_task *task)
 {
@@ -106,6 +117,7 @@ static char *task_describe(const struct fence_task *task)
 		(void)fputs("ends-with-caller\n", out);
 	if (task->proof)
 		(void)fprintf(out, "proof %s\n", task->proof);
+	record_flags_write(out, task);
 	node_write(out, task->config, task->node_id);
 	if (task->self_id != task->node_id)
 		node_write(out, task->config, task->self_id);
@@ -175,6 +187,25 @@ static bool node_line_parse(struct parser *p, const char *key, const char *value
 	return true;
 }
 
+/* Return what follows `prefix` in `flag`, or NULL if that begins otherwise. */
+static const char *flag_value(const char *flag, const char *prefix)
+{
+	return strncmp(flag, prefix, strlen(prefix)) == 0 ? flag + strlen(prefix) : NULL;
+}
+
+static bool record_flag_parse(struct fence_task *task, const char *flag)
+{
+	const char *value;
+
+	if ((value = flag_value(flag, "records=")))
+		task->record_dir = value;
+	else if ((value = flag_value(flag, "situation=")))
+		task->situation = value;
+	else if ((value = flag_value(flag, "daemon=")))
+		task->daemon_id = strtoull(value, NULL, 10);
+	return value != NULL;
+}
+
 static bool task_line_parse(struct fence_task *task, const char *key, const char *value)
 {
 	if (strcmp(key, "target") == 0)
@@ -204,7 +235,7 @@ static bool task_line_parse(struct fence_task *task, const char *key, const char
 	else if (strcmp(key, "proof") == 0)
 		task->proof = value;
 	else
-		return false;
+		return record_flag_parse(task, key);
 	return true;
 }
 

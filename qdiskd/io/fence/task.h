@@ -37,6 +37,9 @@
 /** The longest message, in bytes, including the terminating NUL. */
 #define FENCE_MSG_LEN 1024u
 
+/** The longest fence_task.situation, in bytes, including the terminating NUL. */
+#define FENCE_SITUATION_LEN 80u
+
 /** The names of the tasks, as passed to the helper. */
 #define FENCE_TASK_ACCEPT	  "accept"	   /* decide what a success of Pacemaker proves */
 #define FENCE_TASK_CONFIRM	  "confirm"	   /* tell Pacemaker that the node is down */
@@ -154,6 +157,11 @@ struct fence_task {
 	const char *untrusted_dir; /* FENCE_UNTRUSTED_DIR; another directory in tests */
 	const char *proof_dir;	   /* FENCE_PROOF_DIR; the helper program uses no other */
 	const char *proof;	   /* for FENCE_TASK_PROOF_SAVE and _TRUST_REVOKE; or NULL */
+
+	/* For fence_once(). The texts contain no white space. */
+	const char *record_dir; /* where the results are kept for the next daemon; or NULL */
+	const char *situation;	/* see daemon/fence_situation.h; NULL if it is unknown */
+	uint64_t daemon_id;	/* differs between the daemons since the boot */
 };
 
 /** Return a task with the default timeout and paths. `config` and `name` must outlive it. */

@@ -37,13 +37,20 @@ static void note_send(void *arg, enum fence_msg kind, const char *text)
 static enum fence_outcome task_methods(struct fence_session *s)
 {
 	fence_signals_defer();
-	return fence_methods(s);
+	return fence_once(s, fence_methods);
 }
 
 static enum fence_outcome task_request(struct fence_session *s)
 {
 	fence_caller_outlive();
-	return fence_pacemaker_request(s);
+	return fence_once(s, fence_pacemaker_request);
+}
+
+/* The false success may be the recorded one, which must not stand in for a corrected device. */
+static enum fence_outcome task_trust_revoke(struct fence_session *s)
+{
+	fence_record_discard(s);
+	return fence_trust_revoke(s);
 }
 
 static enum fence_outcome update_outcome(int code)
@@ -175,7 +182,7 @@ static enum fence_outcome task_run(struct fence_session *s, const char *name)
 		{ FENCE_TASK_UNFENCE, task_unfence },
 		{ FENCE_TASK_ACCESS, task_access },
 		{ FENCE_TASK_TRUST_REVIEW, fence_trust_review },
-		{ FENCE_TASK_TRUST_REVOKE, fence_trust_revoke },
+		{ FENCE_TASK_TRUST_REVOKE, task_trust_revoke },
 		{ FENCE_TASK_TRUST_RESTORE, fence_trust_restore },
 		{ FENCE_TASK_PROOF_SAVE, fence_trust_save_proof },
 	};
