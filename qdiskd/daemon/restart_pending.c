@@ -161,12 +161,22 @@ void pending_text(const struct daemon *d, char *text, size_t size)
 		    awaited ? " to load it too ('qdisk-tool reload')" : "");
 }
 
+/* The new daemon would kill the helpers of this one, which may have yet to switch a node on again. */
+static bool fence_helper_runs(const struct daemon *d)
+{
+	for_each_node (id, d->params.nodes) {
+		if (d->fence.job[id - 1].state != FENCE_IDLE)
+			return true;
+	}
+	return false;
+}
+
 /* Return true if a daemon without the disk would lose quorum or disturb a fencing by restarting. */
 static bool restart_would_harm(const struct daemon *d)
 {
 	const struct qd_state *s = &d->engine.state;
 
-	if (!s->cs.connected || s->cs.stalled || s->cs.syncing || fence_agents_running(&d->fence))
+	if (!s->cs.connected || s->cs.stalled || s->cs.syncing || fence_helper_runs(d))
 		return true;
 	for_each_node (id, d->params.nodes) {
 		if (qd_peer_being_fenced(&s->peer[id - 1]))
@@ -211,9 +221,7 @@ bool pending_tick(struct daemon *d)
 		return restart_for_disk_tick(d, now_ms);
 	if (p->phase != PENDING_WAITING)
 		return false;
-
-	/* The new daemon would kill the fence agents of this one, which could leave a node off. */
-	if (fence_agents_running(&d->fence))
+	if (fence_helper_runs(d))
 		return false;
 	if (awaited == 0 && qd_coord_restart_may_leave(&d->engine.state)) {
 		log_line(

@@ -389,6 +389,10 @@ CASE(daemon_without_disk_does_not_restart_during_or_just_after_fencing, disk_is_
      d.engine.state.peer[ME % 3].op.stage = QD_STAGE_IDLE, assert_false(pending_tick(&d)),
      d.engine.state.vote.state = QD_VOTE_CAST, assert_false(restarts()))
 
+CASE(daemon_without_disk_does_not_restart_while_a_request_has_yet_to_switch_on, disk_is_back,
+     d.fence.job[ME % 3].state = FENCE_RUNNING, d.fence.job[ME % 3].order.task = QD_TASK_REQUEST,
+     assert_false(restarts()), d.fence.job[ME % 3].state = FENCE_IDLE, assert_true(restarts()))
+
 CASE(daemon_without_disk_does_not_restart_during_a_membership_change, disk_is_back,
      d.engine.state.cs.syncing = true, assert_false(restarts()), d.engine.state.cs.syncing = false,
      assert_true(restarts()))
