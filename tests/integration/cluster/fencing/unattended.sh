@@ -65,7 +65,8 @@ last_node_that_crashes_during_maintenance_comes_back() {
 	await 60 node_quorate 1 1
 	node_power_cut 1
 	node_boot 1
-	cluster_join 1
+	corosync_start 1
+	qdiskd_start 1
 	pacemaker_start 1
 	await 60 status_is 1 .vote.reason startup-wait
 	await 180 service_has_started 1
