@@ -222,6 +222,8 @@ switch_start() {
 	in_switch ip link set lo up
 	for bridge in $RIG_BRIDGES; do
 		in_switch ip link add "$bridge" type bridge stp_state 0 forward_delay 0 mcast_snooping 0
+		# The addresses on br0 must not answer the ARP requests of a node that has been split off.
+		[ "$bridge" = br0 ] || in_switch sh -c "echo 1 > /proc/sys/net/ipv4/conf/$bridge/arp_ignore"
 		in_switch ip link set "$bridge" up
 	done
 }
