@@ -13,6 +13,7 @@
 #include "io/corosync/cs.h"
 #include "io/pacemaker/tools.h"
 #include "io/system/clock.h"
+#include "io/system/neighbor.h"
 #include "io/system/network.h"
 
 /* When a failed request to a fence device is repeated, counted from its start. */
@@ -21,8 +22,10 @@
 /* The limit for the ping of a fence device. ping's own timeout does not cover name resolution. */
 #define DEVICE_PING_LIMIT_MS 2000u
 
-/* How often the carrier is checked while the gateway is being pinged. */
-#define CARRIER_PERIOD_MS 100u
+/* How long the gateway has to answer, as in ping's option -w1, and how often the carrier is checked
+ * meanwhile. */
+#define GATEWAY_WAIT_MS	  1000u
+#define GATEWAY_PERIOD_MS 100u
 
 /* The exit status with which ping reports that no reply has arrived. */
 #define PING_NO_REPLY 1
@@ -236,27 +239,55 @@ static bool cluster_uses(const char *interface, const void *arg)
 	return false;
 }
 
-/* Return the exit status of ping, or -1 if it has not ended in time. A silent gateway takes a second,
+/* Wait for the running ping, and return true as soon as the gateway answers it or `neighbor`, which may be
+ * NULL. Most gateways answer the ping before the first request to `neighbor`. A silent one takes a second,
  * so a node that `has_carrier` keeps checking that. */
-static int gateway_ping(struct fence_session *s, const struct cluster_addresses *a,
-			const char *gateway, bool has_carrier)
+static bool gateway_await(struct fence_session *s, const struct cluster_addresses *a,
+			  struct runner_job *ping, struct neighbor *neighbor, bool has_carrier)
 {
-	const struct runner_command ping = { .agent = "ping",
-					     .args = { "-nqc1", "-i0.2", "-w1", gateway } };
+	for (uint64_t ms = 0; ms < s->task.base_timeout_ms; ms = clock_now_ms() - ping->start_ms) {
+		const bool ended = runner_job_wait(&s->runner, ping, ms + GATEWAY_PERIOD_MS);
+		/* A ping that is rejected ends at once. */
+		const bool is_over =
+			ended && (!neighbor || clock_now_ms() >= ping->start_ms + GATEWAY_WAIT_MS);
+
+		if (ended && runner_job_finish(&s->runner, ping, 0) == 0)
+			return true;
+		if (neighbor &&
+		    neighbor_answers(neighbor, ended && !is_over ? GATEWAY_PERIOD_MS : 0))
+			return true;
+		if (is_over)
+			break;
+		has_carrier = has_carrier && !carrier_loss_report(s, a);
+	}
+	return false;
+}
+
+/* Return 0 if the gateway answers. Otherwise return the exit status of ping, or -1 if that has not ended in
+ * time. */
+static int gateway_ask(struct fence_session *s, const struct cluster_addresses *a,
+		       const struct network_gateway *gateway, bool has_carrier)
+{
+	const struct runner_command ping = {
+		.agent = "ping", .args = { "-nqc1", "-i0.2", "-w1", gateway->address }
+	};
 	struct runner_job job = { .output = NULL };
+	struct neighbor neighbor;
+	const bool is_open = neighbor_open(&neighbor, gateway->address, gateway->interface) == 0;
+	bool answers;
+	int status;
 
 	runner_job_start(&s->runner, &job, ping);
-	for (uint64_t ms = 0; has_carrier && ms < s->task.base_timeout_ms;
-	     ms += CARRIER_PERIOD_MS) {
-		if (runner_job_wait(&s->runner, &job, ms) || carrier_loss_report(s, a))
-			break;
-	}
-	return runner_job_finish(&s->runner, &job, s->task.base_timeout_ms);
+	answers = gateway_await(s, a, &job, is_open ? &neighbor : NULL, has_carrier);
+	status = runner_job_finish(&s->runner, &job, 0);
+	if (is_open)
+		neighbor_close(&neighbor);
+	return answers ? 0 : status;
 }
 
 enum fence_outcome fence_probe_network(struct fence_session *s)
 {
-	char gateway[NETWORK_GATEWAY_LEN];
+	struct network_gateway gateway;
 	struct cluster_addresses addresses = { .cib = NULL };
 	bool has_carrier;
 	int status;
@@ -266,11 +297,11 @@ enum fence_outcome fence_probe_network(struct fence_session *s)
 		return FENCE_UNDEFINED;
 	has_carrier = !carrier_loss_report(s, &addresses);
 	addresses.cib = fence_session_cib(s);
-	if (!network_gateway(cluster_uses, &addresses, gateway))
+	if (!network_gateway(cluster_uses, &addresses, &gateway))
 		return fence_probe_result(
 			s, 0,
 			"there is no default gateway on a network of corosync or of the services");
-	status = gateway_ping(s, &addresses, gateway, has_carrier);
+	status = gateway_ask(s, &addresses, &gateway, has_carrier);
 	if (status == 0)
 		return fence_probe_result(s, QD_EXT_GATEWAY_ANSWERS, "the default gateway answers");
 	if (status == PING_NO_REPLY)

@@ -420,7 +420,8 @@ enum fence_outcome fence_probe_ping(struct fence_session *s);
 enum fence_outcome fence_probe_race(struct fence_session *s);
 
 /**
- * Check the carrier of this node's corosync links, and ping its default gateway for up to a second.
+ * Check the carrier of this node's corosync links, and give its default gateway a second to answer a ping,
+ * ARP or a neighbor solicitation.
  * A gateway counts only on an interface whose subnets include a corosync link or a service address.
  */
 enum fence_outcome fence_probe_network(struct fence_session *s);

@@ -7,6 +7,7 @@
 #include <errno.h>
 #include <ifaddrs.h>
 #include <limits.h>
+#include <netdb.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
@@ -126,6 +127,19 @@ static const char *interface_of(const struct ifaddrs *i, char ret_name[IF_NAMESI
 	return ret_name;
 }
 
+bool network_address_parse(const char *text, struct sockaddr_storage *ret_address)
+{
+	const struct addrinfo numeric = { .ai_flags = AI_NUMERICHOST, .ai_socktype = SOCK_DGRAM };
+	struct addrinfo *found;
+
+	if (getaddrinfo(text, NULL, &numeric, &found) != 0)
+		return false;
+	memset(ret_address, 0, sizeof(*ret_address));
+	memcpy(ret_address, found->ai_addr, found->ai_addrlen);
+	freeaddrinfo(found);
+	return true;
+}
+
 static bool address_equal(const void *a, const void *b)
 {
 	const struct sockaddr_in *a4 = a, *b4 = b;
@@ -190,7 +204,7 @@ bool network_is_on_link(const char *interface, const struct sockaddr_storage *ad
 }
 
 struct route {
-	char gateway[NETWORK_GATEWAY_LEN], interface[IF_NAMESIZE];
+	struct network_gateway via;
 	unsigned long metric;
 };
 
@@ -203,14 +217,14 @@ static bool ipv4_route_parse(const char *line, struct route *ret)
 	char gateway[9], metric[11], mask[9];
 	struct in_addr address;
 
-	if (sscanf(line, "%15s %*s %8s %*s %*s %*s %10s %8s", ret->interface, gateway, metric,
+	if (sscanf(line, "%15s %*s %8s %*s %*s %*s %10s %8s", ret->via.interface, gateway, metric,
 		   mask) != 4 ||
 	    strcmp(mask, "00000000") != 0)
 		return false;
 	address.s_addr = (uint32_t)strtoul(gateway, NULL, 16);
 	ret->metric = strtoul(metric, NULL, 10);
 	return address.s_addr != 0 &&
-	       inet_ntop(AF_INET, &address, ret->gateway, NETWORK_GATEWAY_LEN);
+	       inet_ntop(AF_INET, &address, ret->via.address, NETWORK_GATEWAY_LEN);
 }
 
 /* The columns are destination and its length, source and its length, gateway, metric, references,
@@ -221,7 +235,7 @@ static bool ipv6_route_parse(const char *line, struct route *ret)
 	struct in6_addr address;
 
 	if (sscanf(line, "%*s %2s %*s %*s %32s %8s %*s %*s %*s %15s", length, gateway, metric,
-		   ret->interface) != 4 ||
+		   ret->via.interface) != 4 ||
 	    strcmp(length, "00") != 0 || strlen(gateway) != 2 * sizeof(address))
 		return false;
 	for (size_t i = 0; i < sizeof(address); i++) {
@@ -233,14 +247,15 @@ static bool ipv6_route_parse(const char *line, struct route *ret)
 		return false;
 	ret->metric = strtoul(metric, NULL, 16);
 	if (IN6_IS_ADDR_LINKLOCAL(&address))
-		(void)snprintf(ret->gateway, NETWORK_GATEWAY_LEN, "%s%%%s", text, ret->interface);
+		(void)snprintf(ret->via.address, NETWORK_GATEWAY_LEN, "%s%%%s", text,
+			       ret->via.interface);
 	else
-		(void)snprintf(ret->gateway, NETWORK_GATEWAY_LEN, "%s", text);
+		(void)snprintf(ret->via.address, NETWORK_GATEWAY_LEN, "%s", text);
 	return true;
 }
 
 static bool table_search(FILE *table, route_parser parse, network_filter_fn filter, const void *arg,
-			 char ret_gateway[NETWORK_GATEWAY_LEN])
+			 struct network_gateway *ret_gateway)
 {
 	char line[256];
 	struct route route;
@@ -249,9 +264,9 @@ static bool table_search(FILE *table, route_parser parse, network_filter_fn filt
 
 	while (table && fgets(line, sizeof(line), table)) {
 		if (!parse(line, &route) || (found && route.metric >= lowest) ||
-		    !filter(route.interface, arg))
+		    !filter(route.via.interface, arg))
 			continue;
-		(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "%s", route.gateway);
+		*ret_gateway = route.via;
 		lowest = route.metric;
 		found = true;
 	}
@@ -259,14 +274,13 @@ static bool table_search(FILE *table, route_parser parse, network_filter_fn filt
 }
 
 bool network_gateway_read(FILE *ipv4, FILE *ipv6, network_filter_fn filter, const void *arg,
-			  char ret_gateway[NETWORK_GATEWAY_LEN])
+			  struct network_gateway *ret_gateway)
 {
 	return table_search(ipv4, ipv4_route_parse, filter, arg, ret_gateway) ||
 	       table_search(ipv6, ipv6_route_parse, filter, arg, ret_gateway);
 }
 
-bool network_gateway(network_filter_fn filter, const void *arg,
-		     char ret_gateway[NETWORK_GATEWAY_LEN])
+bool network_gateway(network_filter_fn filter, const void *arg, struct network_gateway *ret_gateway)
 {
 	FILE *ipv4 = fopen("/proc/net/route", "re"), *ipv6 = fopen("/proc/net/ipv6_route", "re");
 	const bool found = network_gateway_read(ipv4, ipv6, filter, arg, ret_gateway);

@@ -12,6 +12,19 @@
 /** Buffer size for a gateway address as text, including "%INTERFACE" and the NUL, in bytes. */
 #define NETWORK_GATEWAY_LEN (INET6_ADDRSTRLEN + 1 + IF_NAMESIZE)
 
+/** The gateway of a default route. */
+struct network_gateway {
+	char address[NETWORK_GATEWAY_LEN]; /* numeric; a link-local one ends with "%INTERFACE" */
+	char interface[IF_NAMESIZE];
+};
+
+/**
+ * Convert a numeric IPv4 or IPv6 address, which may end with "%INTERFACE". No name is looked up.
+ *
+ * @return false if the text is no such address
+ */
+bool network_address_parse(const char *text, struct sockaddr_storage *ret_address);
+
 /**
  * Check whether an interface leads to a physical port that has carrier.
  *
@@ -52,10 +65,10 @@ bool network_is_on_link(const char *interface, const struct sockaddr_storage *ad
  * @return true if there is such a gateway
  */
 bool network_gateway_read(FILE *ipv4, FILE *ipv6, network_filter_fn filter, const void *arg,
-			  char ret_gateway[NETWORK_GATEWAY_LEN]);
+			  struct network_gateway *ret_gateway);
 
 /** Call network_gateway_read() on the kernel's routing tables. */
 bool network_gateway(network_filter_fn filter, const void *arg,
-		     char ret_gateway[NETWORK_GATEWAY_LEN]);
+		     struct network_gateway *ret_gateway);
 
 #endif

@@ -18,7 +18,7 @@ SPECIAL_CASES="port:3:3:3:fast direct_cable:1:2:2:fast cluster_cable:1:2:2:fast 
 	service_port:2:2:2:fast service_port_with_gateway:1:1:2:fast service_port_with_gateway:2:2:2:fast
 	no_bmc:1:1:2:fast no_bmc:1:2:2:fast read_only_bmc:1:1:2:fast port_with_slow_agent:1:1:2:fast
 	cluster_traffic_with_gateway:1:2:2:fast power_beside_standby:1:1:2:fast power_with_broken_bmc:1:1:2:fast
-	service_port_with_slow_agent:2:2:2:fast
+	service_port_with_slow_agent:2:2:2:fast service_port_with_deaf_gateway:1:1:2:fast
 	one_way:1:1:2:fast one_way:1:2:2:fast one_way_with_udpu:1:2:2:fast one_way_with_udpu:1:2:3:fast
 	short_pause,3.5:1:2:2:fast short_pause,5:1:1:2:fast short_pause,5:2:2:2:fast
 	short_cable_with_disk,3.5:1:1:2:fast short_cable_with_disk,4.5:2:2:2:fast
@@ -95,7 +95,7 @@ loss_of() {
 	case $1 in
 	cable | cable_with_disk | cable_with_bridge | cable_with_silent_gateway | cluster_cable) echo node ;;
 	port | port_with_slow_agent | service_port | service_port_with_slow_agent) echo node ;;
-	service_port_with_gateway | service_port_with_management_gateway) echo node ;;
+	service_port_with_gateway | service_port_with_deaf_gateway | service_port_with_management_gateway) echo node ;;
 	power | power_beside_standby | power_with_broken_bmc | power_with_promotable) echo node ;;
 	power_with_slow_disk | pause | quick_reboot) echo node ;;
 	corosync | pacemaker | controller | failed_stop | request) echo node ;;
@@ -411,6 +411,10 @@ gateway_add() {
 # The same, and the nodes have a default gateway on that network.
 prepare_service_port_with_gateway() { second_network && gateway_add; }
 fault_service_port_with_gateway() { fault_port "$1"; }
+
+# The same, and that gateway ignores pings.
+prepare_service_port_with_deaf_gateway() { prepare_service_port_with_gateway && pings_drop "ip daddr $RIG_NET.253"; }
+fault_service_port_with_deaf_gateway() { unreachable "$(another_node "$1")" 253 && fault_port "$1"; }
 
 # Only the traffic between the nodes is blocked, and both reach their default gateway.
 prepare_cluster_traffic_with_gateway() { gateway_add; }
@@ -849,8 +853,15 @@ pings_drop() {
 		add rule ip rig input $1 icmp type echo-request drop"
 }
 
+# gateway_lose NODE...: no host has the address of their default gateway, so not even ARP is answered.
+gateway_lose() {
+	local n
+	for n; do node_exec "$n" ip route replace default via "$RIG_NET.252" dev eth0; done
+	unreachable "$1" 252
+}
+
 # The node loses its peer and the client, and may read the BMCs but not switch the power. It still
-# wins the ranking, because all probes of its peer fail: pings, and the fence agent's status query.
+# wins the ranking, because all probes of its peer fail: its gateway, pings and the agent's status query.
 # That peer can switch the power, and must fence the node. It passes any heuristic, because
 # a node that the administrator's own test calls unfit is not meant to take over.
 prepare_wrong_ranking() {
@@ -866,7 +877,7 @@ fault_wrong_ranking() {
 	faulty+=" $1" must_die=$1
 	may_report unknown "$1"	# Pacemaker fences it long after the partition, without telling qdiskd
 	pings_drop "ip saddr $RIG_NET.$(another_node "$1") ip daddr != $ROUTER"
-	unreachable "$(another_node "$1")" 251
+	gateway_lose "$(another_node "$1")"
 	path_cut "$1" 253
 	fault_cluster_traffic "$1"
 	! has_disk || await 60 has_won "$1"
@@ -898,12 +909,8 @@ fault_cable_with_bridge() {
 	has_died "$1" || node_exec "$1" grep -qx 1 /sys/class/net/vmbr0/carrier
 }
 
-# As cluster_cable, and the default gateway answers the pings of no node.
-prepare_cable_with_silent_gateway() {
-	local n
-	second_network
-	for n in $(all_nodes); do node_exec "$n" ip route replace default via "$RIG_NET.252" dev eth0; done
-}
+# As cluster_cable, and the default gateway answers no node.
+prepare_cable_with_silent_gateway() { second_network && gateway_lose 1 2; }
 fault_cable_with_silent_gateway() { fault_cable "$1" && unreachable "$(another_node "$1")" 252; }
 
 # As service_port, and the node still reaches a default gateway on the network of the BMCs.

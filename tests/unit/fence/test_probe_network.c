@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: BSD-3-Clause */
 /*
  * Tests of what io/fence/probe.c reports about this node's network. The kernel's interfaces and
- * routes and corosync's addresses are stubs, and ping is a script.
+ * routes and corosync's addresses are stubs, and ping is a script. test_probe_gateway.c has a real network.
  */
 #include "agent_fixture.h"
 
 #include <errno.h>
 
 #include "io/corosync/cs.h"
+#include "io/system/neighbor.h"
 #include "io/system/network.h"
 
 #define LINK_INTERFACE "eth0" /* carries all of corosync's links */
@@ -41,11 +42,30 @@ bool network_is_on_link(const char *interface, const struct sockaddr_storage *ad
 	return strcmp(interface, LINK_INTERFACE) == 0;
 }
 
-bool network_gateway(network_filter_fn filter, const void *arg,
-		     char ret_gateway[NETWORK_GATEWAY_LEN])
+bool network_gateway(network_filter_fn filter, const void *arg, struct network_gateway *ret_gateway)
 {
-	(void)snprintf(ret_gateway, NETWORK_GATEWAY_LEN, "192.0.2.1");
+	*ret_gateway = (struct network_gateway){ .address = "192.0.2.1" };
 	return gateway_interface && filter(gateway_interface, arg);
+}
+
+/* The interface is not Ethernet, so only ping can ask the gateway. */
+int neighbor_open(struct neighbor *n, const char *address, const char *interface)
+{
+	(void)n, (void)address, (void)interface;
+	return -EOPNOTSUPP;
+}
+
+bool neighbor_answers(struct neighbor *n, uint32_t wait_ms)
+{
+	(void)n, (void)wait_ms;
+	fail();
+	return false;
+}
+
+void neighbor_close(struct neighbor *n)
+{
+	(void)n;
+	fail();
 }
 
 /* Both links have carrier, and their network has the default gateway. */
@@ -79,7 +99,7 @@ static const char *result(unsigned flags, const char *finding)
 }
 
 #define REPORTS_ONLY(flags, finding) assert_string_equal(notes, result(flags, finding))
-#define NO_GATEWAY		     "there is no default gateway on a network of corosync or of the services"
+#define NO_GATEWAY "there is no default gateway on a network of corosync or of the services"
 
 CASE(gateway_that_answers_is_reported, setup, probe(0),
      REPORTS_ONLY(QD_EXT_GATEWAY_ANSWERS, "the default gateway answers"))

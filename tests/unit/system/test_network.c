@@ -20,14 +20,14 @@ static bool is_not_management(const char *interface, const void *arg)
 /* Return the default gateway in these routing tables, or "" if there is none. */
 static const char *gateway_in(char *ipv4_text, char *ipv6_text)
 {
-	static char gateway[NETWORK_GATEWAY_LEN];
+	static struct network_gateway gateway;
 	FILE *ipv4 = fmemopen(ipv4_text, strlen(ipv4_text), "r"),
 	     *ipv6 = fmemopen(ipv6_text, strlen(ipv6_text), "r");
-	const bool found = network_gateway_read(ipv4, ipv6, is_not_management, "mgmt", gateway);
+	const bool found = network_gateway_read(ipv4, ipv6, is_not_management, "mgmt", &gateway);
 
 	is(fclose(ipv4), 0);
 	is(fclose(ipv6), 0);
-	return found ? gateway : "";
+	return found ? gateway.address : "";
 }
 
 TEST(default_route_with_the_lowest_metric_is_chosen)
