@@ -8,6 +8,7 @@
 
 #include "internal.h"
 #include "ipc_auth.h"
+#include "io/system/network.h"
 #include "qd_logmsg.h"
 
 static cs_error_t cfg_connect(corosync_cfg_handle_t *ret_handle)
@@ -39,23 +40,73 @@ void cs_kill_nodes(struct cs *cs, qd_mask nodes, const char *reason)
 	(void)CS_CALL(&cs->call, corosync_cfg_finalize(handle));
 }
 
+/* Take the addresses of one end from the status of knet's links to a peer. Return their number. */
+static int link_ends_read(corosync_cfg_handle_t handle, uint32_t peer, bool own_end,
+			  struct sockaddr_storage ret_address[CS_LINKS_MAX])
+{
+	struct corosync_cfg_node_status_v1 node = { .reachable = 0 };
+	int count = 0;
+
+	if (corosync_cfg_node_status_get(handle, peer, CFG_NODE_STATUS_V1, &node) != CS_OK)
+		return 0;
+	for (unsigned i = 0; i < CS_LINKS_MAX; i++) {
+		const struct corosync_knet_link_status_v1 *link = &node.link_status[i];
+
+		if (network_address_parse(own_end ? link->src_ipaddr : link->dst_ipaddr,
+					  &ret_address[count]))
+			count++;
+	}
+	return count;
+}
+
+/* This node's own addresses show only in its links to another node. Return 0 if there is none. */
+static int knet_addresses_read(corosync_cfg_handle_t handle, uint32_t node_id,
+			       struct sockaddr_storage ret_address[CS_LINKS_MAX])
+{
+	unsigned self = 0;
+
+	if (corosync_cfg_local_get(handle, &self) != CS_OK)
+		return 0;
+	for_each_node (peer, node_id == self ? ~qd_bit(self) : qd_bit(node_id)) {
+		const int count = link_ends_read(handle, peer, node_id == self, ret_address);
+
+		if (count > 0)
+			return count;
+	}
+	return 0;
+}
+
+/* Corosync gives all addresses the family of the first, so only that one can be trusted. Return the
+ * number of links, or -ENOTCONN. */
+static int first_address_read(corosync_cfg_handle_t handle, uint32_t node_id,
+			      struct sockaddr_storage *ret_address)
+{
+	corosync_cfg_node_address_t found = { .address_length = 0 };
+	int count = 0;
+
+	if (corosync_cfg_get_node_addrs(handle, node_id, 1, &count, &found) != CS_OK)
+		return -ENOTCONN;
+	memset(ret_address, 0, sizeof(*ret_address));
+	memcpy(ret_address, found.address, sizeof(found.address));
+	return count;
+}
+
 int cs_link_addresses(uint32_t node_id, struct sockaddr_storage ret_address[CS_LINKS_MAX])
 {
-	corosync_cfg_node_address_t found[CS_LINKS_MAX];
 	corosync_cfg_handle_t handle = 0;
-	int count = 0;
-	cs_error_t rc = cfg_connect(&handle);
+	int count;
 
-	if (rc != CS_OK)
+	if (cfg_connect(&handle) != CS_OK)
 		return -ENOTCONN;
-	rc = corosync_cfg_get_node_addrs(handle, node_id, CS_LINKS_MAX, &count, found);
-	(void)corosync_cfg_finalize(handle);
-	if (rc != CS_OK || count > CS_LINKS_MAX)
-		return -ENOTCONN;
-	for (int i = 0; i < count; i++) {
-		memset(&ret_address[i], 0, sizeof(ret_address[i]));
-		memcpy(&ret_address[i], found[i].address, sizeof(found[i].address));
+	count = first_address_read(handle, node_id, &ret_address[0]);
+
+	/* Only knet has several links. */
+	if (count > 1) {
+		const int known = knet_addresses_read(handle, node_id, ret_address);
+
+		count = known ? known : 1;
 	}
+	(void)corosync_cfg_finalize(handle);
 	return count;
 }
 

@@ -289,8 +289,8 @@ uint32_t cs_sbd_disks_read(char *disks);
 int cs_config_read(uint32_t deadline_ms, struct qd_cs_config *ret_config, char *error, size_t size);
 
 /**
- * Ask corosync for a node's address on each link. This call blocks while corosync is stopped, so
- * only helper programs and the side thread may use it.
+ * Ask corosync for a node's address on each link. The links may differ in their address family. This
+ * call blocks while corosync is stopped, so only helper programs and the side thread may use it.
  *
  * @return the number of addresses, or -ENOTCONN if corosync does not provide them
  */

@@ -4,6 +4,7 @@
  *
  *	cs_probe NAME INTERVAL_MS	read commands from stdin; print one reply line each
  *	cs_probe --facts DEADLINE_MS	print corosync's runtime configuration; exit 0 or 1
+ *	cs_probe --addresses ID		print a node's address on each link; exit 0 or 1
  *
  * Commands:
  *
@@ -26,6 +27,7 @@
  */
 #include <errno.h>
 #include <inttypes.h>
+#include <netdb.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -314,18 +316,36 @@ static int cs_config_read_once(uint32_t deadline_ms)
 	return rc < 0;
 }
 
+static int addresses_print(uint32_t node_id)
+{
+	struct sockaddr_storage address[CS_LINKS_MAX];
+	const int count = cs_link_addresses(node_id, address);
+	char text[NI_MAXHOST];
+
+	for (int i = 0; i < count; i++) {
+		if (getnameinfo((const struct sockaddr *)&address[i], sizeof(address[i]), text,
+				sizeof(text), NULL, 0, NI_NUMERICHOST) != 0)
+			return 1;
+		printf("%s\n", text);
+	}
+	return count < 0;
+}
+
 int main(int argc, char **argv)
 {
 	char line[PROBE_LINE_MAX];
 	int rc;
 
 	if (argc != 3) {
-		fprintf(stderr, "usage: cs_probe NAME INTERVAL_MS | --facts DEADLINE_MS\n");
+		fprintf(stderr,
+			"usage: cs_probe NAME INTERVAL_MS | --facts DEADLINE_MS | --addresses ID\n");
 		return 2;
 	}
 	(void)setvbuf(stdout, NULL, _IOLBF, 0); /* cannot fail on a fresh stream */
 	if (strcmp(argv[1], "--facts") == 0)
 		return cs_config_read_once((uint32_t)strtoul(argv[2], NULL, 10));
+	if (strcmp(argv[1], "--addresses") == 0)
+		return addresses_print((uint32_t)strtoul(argv[2], NULL, 10));
 	rc = cs_start(argv[1], (uint32_t)strtoul(argv[2], NULL, 10), &(struct cs_disk){ 0 },
 		      "/run/cs_probe.settled", &cs);
 	if (rc < 0) {

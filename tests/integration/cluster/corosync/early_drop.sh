@@ -7,6 +7,8 @@
 # shellcheck source=tests/integration/cluster/cluster.sh
 . "$(dirname "$0")/../cluster.sh"
 [ -z "${RIG_LONG:-}" ] || export RIG_LIMIT=${RIG_LIMIT:-3000} TRIES=${TRIES:-100}
+# Use the path in the build tree, because the rig's copy does not include this program.
+export CS_PROBE=$RIG_BUILD/tests/cluster/cs_probe
 cluster_enter "$@"
 
 proofs_logged() { cat "$RIG_ST"/n?/qdiskd.out | grep -c "corosync need not wait" || :; }
@@ -40,17 +42,58 @@ one_node_ends_the_wait_and_no_live_node_is_dropped() {
 	no_node_fenced "$since"
 }
 
-pings_received() { node_exec "$1" nstat -asz IcmpInEchos | awk '/^Icmp/ { print $2 }'; }
+# pings_received NODE [6]
+pings_received() { node_exec "$1" nstat -asz "Icmp${2:-}InEchos" | awk '/^Icmp/ { print $2 }'; }
+ipv4_pings_ignore() {
+	local n
+	for n in $(all_nodes); do node_exec "$n" sysctl -qw net.ipv4.icmp_echo_ignore_all="$1"; done
+}
 
 members_that_ignore_the_ping_are_heard_through_knet() {
-	local n master victim live before
+	local master victim live before
 	master=$(a_master)
 	read -r victim live _ <<< "$(others "$master")"
-	for n in $(all_nodes); do node_exec "$n" sysctl -qw net.ipv4.icmp_echo_ignore_all=1; done
+	ipv4_pings_ignore 1
 	before=$(pings_received "$live")
 	only_the_victim_is_dropped "$victim"
 	[ "$(pings_received "$live")" = $((before + 1)) ]
-	for n in $(all_nodes); do node_exec "$n" sysctl -qw net.ipv4.icmp_echo_ignore_all=0; done
+	ipv4_pings_ignore 0
+	cluster_restore
+}
+
+IPV6_NET=2001:db8:
+links_are_up() { [ "$(node_exec "$1" corosync-cfgtool -n | grep -c 'enabled connected')" = $((2 * (RIG_N - 1))) ]; }
+ipv6_link_add() {
+	local n
+	for n in $(all_nodes); do
+		node_exec "$n" sysctl -qw net.ipv6.conf.eth0.disable_ipv6=0
+		node_exec "$n" ip address replace "$IPV6_NET:$n/64" dev eth0 nodad
+	done
+	conf_write_corosync sed -E "s/ring0_addr: $RIG_NET\.([0-9]+)/&\nring1_addr: $IPV6_NET:\1/"
+	node_exec 1 timeout 30 corosync-cfgtool -R > /dev/null
+	for n in $(all_nodes); do await 60 links_are_up "$n"; done
+}
+
+# The probe of the network needs a node's own addresses too. Corosync gives each IPv6 address a scope.
+addresses_are_known() {
+	local found
+	found=$(node_exec "$1" "$CS_PROBE" --addresses "$2" | cut -d % -f 1 | xargs)
+	diag "n$1 has these addresses for n$2: $found"
+	[ "$found" = "$RIG_NET.$2 $IPV6_NET:$2" ]
+}
+
+member_is_pinged_on_a_link_of_the_other_family() {
+	local master victim live before
+	ipv6_link_add
+	master=$(a_master)
+	read -r victim live _ <<< "$(others "$master")"
+	ipv4_pings_ignore 1
+	before=$(pings_received "$live" 6)
+	only_the_victim_is_dropped "$victim"
+	ipv4_pings_ignore 0
+	[ "$(pings_received "$live" 6)" = $((before + 1)) ]
+	addresses_are_known "$master" "$live"
+	addresses_are_known "$master" "$master"
 	cluster_restore
 }
 
@@ -75,5 +118,6 @@ cluster_start 4 token=3000
 scenario cluster_starts
 scenario one_node_ends_the_wait_and_no_live_node_is_dropped
 scenario members_that_ignore_the_ping_are_heard_through_knet
+scenario_long member_is_pinged_on_a_link_of_the_other_family
 scenario member_whose_cable_is_out_meanwhile_keeps_the_whole_wait
 tap_done
