@@ -60,6 +60,11 @@ bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, c
 
 /* ---- The second half ---- */
 
+bool fence_reboot_is_half_done(const struct runner_job *command)
+{
+	return strstr(command->result.output, "Timed out waiting to power ON") != NULL;
+}
+
 void fence_answer_send(const struct fence_session *s, enum fence_outcome outcome)
 {
 	if (outcome != FENCE_FAILED)

@@ -5,7 +5,8 @@
  * two passes, because a machine with two power supplies loses power only while both are off. The
  * first pass turns all devices off, which is the fencing. The second pass turns them on again. It
  * also runs after a failure and after a request to stop, for each device that has reported "off". A
- * single device gets both passes too if a vote waits for the first; see halves.c. */
+ * single device gets both passes too if a vote waits for the first; see halves.c. Otherwise it gets the
+ * second pass only if its agent says that the reboot has left the node off. */
 #include "session.h"
 
 #include <errno.h>
@@ -25,6 +26,7 @@ struct step {
 /* What the first pass over a method has achieved. */
 struct progress {
 	bool two_passes;	      /* a reboot is sent as "off", and later as "on" */
+	bool half_done;		      /* a reboot has succeeded without its "on" */
 	uint32_t done;		      /* the number of devices that the pass has got past */
 	bool power, storage, unknown; /* a device with this enum fence_effect has fenced the node */
 };
@@ -62,10 +64,10 @@ static void step_log_args(const struct fence_session *s, const struct step *step
 }
 
 /* Run a device, and log the reason if it fails. A NULL `action` is the configured one. Only the
- * exit status 0 is a success. */
-static bool step_run(struct fence_session *s, const struct step *step, const char *action)
+ * exit status 0 is a success. `command` receives how the agent has ended. */
+static bool step_run(struct fence_session *s, const struct step *step, const char *action,
+		     struct runner_job *command)
 {
-	struct runner_job command;
 	char reason[FENCE_MSG_LEN];
 	bool success;
 
@@ -74,15 +76,15 @@ static bool step_run(struct fence_session *s, const struct step *step, const cha
 		return false;
 	}
 	fence_log(s, FENCE_MSG_DEVICE, "%u %u %s", step->method, step->device, step->agent);
-	success = fence_agent_run(s, step->agent, step->args, action, &command) == 0;
+	success = fence_agent_run(s, step->agent, step->args, action, command) == 0;
 	step_log(s, step, success ? "success" : "error from agent");
 	step_log_args(s, step);
 	if (success)
 		return true;
-	fence_failure_describe(&command.result, reason, sizeof(reason));
+	fence_failure_describe(&command->result, reason, sizeof(reason));
 	fence_log(s, FENCE_MSG_REASON, "%s %s agent %s: %s", step->verb, s->task.name, step->agent,
 		  reason);
-	fence_log_output(s, step->agent, step->args, &command.result);
+	fence_log_output(s, step->agent, step->args, &command->result);
 	return false;
 }
 
@@ -104,6 +106,7 @@ static bool step_fence(struct fence_session *s, const struct step *step, const c
 		       struct progress *progress)
 {
 	const struct qd_config_node *victim = qd_config_node_of(s->task.config, s->task.node_id);
+	struct runner_job command;
 	enum fence_effect effect;
 
 	/* A device with which the node unfences itself rightly reports it as off until then. The node
@@ -111,12 +114,13 @@ static bool step_fence(struct fence_session *s, const struct step *step, const c
 	if (!fence_device_unfences(s->task.config, victim, step->agent, step->args) &&
 	    !fence_device_trusted(s, victim->name, step->agent, step->args))
 		return false;
-	if (!step_run(s, step, action))
+	if (!step_run(s, step, action, &command))
 		return false;
 	if (fence_agent_uses_keys(s, FENCE_IN_CONF, step->agent) && !reservation_holds(s, step))
 		return false;
 	effect = fence_agent_effect(s, FENCE_IN_CONF, step->agent, step->args);
 	progress->power |= effect == FENCE_EFFECT_POWER;
+	progress->half_done |= effect == FENCE_EFFECT_POWER && fence_reboot_is_half_done(&command);
 	progress->storage |= effect == FENCE_EFFECT_STORAGE;
 	progress->unknown |= effect == FENCE_EFFECT_UNKNOWN;
 	return true;
@@ -144,13 +148,14 @@ static bool method_turn_off(struct fence_session *s, uint32_t index,
 		const bool split = action == AGENT_ACTION_REBOOT && progress->two_passes;
 		const bool off = split || step_leaves_off(s, &step) ||
 				 (action == AGENT_ACTION_REBOOT && s->found_off);
+		struct runner_job command;
 
 		if (action == AGENT_ACTION_ON)
 			continue;
 		if (fence_stop_requested())
 			return false;
 		if (action == AGENT_ACTION_OTHER
-			    ? !step_run(s, &step, NULL)
+			    ? !step_run(s, &step, NULL, &command)
 			    : !step_fence(s, &step, off ? "off" : NULL, progress))
 			return false;
 	}
@@ -224,10 +229,11 @@ static bool pending_turn_on(struct fence_session *s, void *arg)
 		const struct step step =
 			step_of(s, "switch on", pass->index, pass->method->device, i);
 		const bool configured = agent_args_action(step.args) == AGENT_ACTION_ON;
+		struct runner_job command;
 
 		if (!pass->pending[i])
 			continue;
-		pass->pending[i] = !step_run(s, &step, configured ? NULL : "on") ||
+		pass->pending[i] = !step_run(s, &step, configured ? NULL : "on", &command) ||
 				   (pass->verifies && step_stays_off(s, &step));
 		pass->has_power |= !pass->pending[i] && step_switches_power(s, &step);
 		complete &= !pass->pending[i];
@@ -327,7 +333,14 @@ static enum fence_outcome method_run(struct fence_session *s, uint32_t index,
 	progress.two_passes = has_two_passes(s, method);
 	fenced = method_turn_off(s, index, method, &progress);
 	outcome = fenced ? method_outcome(s, index, &progress) : FENCE_FAILED;
-	if (progress.two_passes && progress.done > 0)
+	if (progress.half_done) {
+		fence_log(s, FENCE_MSG_REASON, "fence %s: the reboot has not switched the node on",
+			  s->task.name);
+
+		/* The agent has made the first attempt, and no further one may delay the result. */
+		s->task.answers_early |= s->heartbeat != NULL;
+	}
+	if ((progress.two_passes || progress.half_done) && progress.done > 0)
 		method_turn_on(s, index, method, &progress, outcome);
 	return outcome;
 }
@@ -418,10 +431,11 @@ enum fence_outcome fence_unfence(struct fence_session *s, bool leave_to_pacemake
 		return FENCE_UNDEFINED;
 	for (uint32_t i = 0; i < node->unfence_count; i++) {
 		const struct step step = step_of(s, "unfence", 0, node->unfence, i);
+		struct runner_job command;
 
 		if (leave_to_pacemaker && pacemaker_unfences(s, step.agent))
 			step_log(s, &step, "left to Pacemaker, which has a device with this agent");
-		else if (!step_run(s, &step, "on"))
+		else if (!step_run(s, &step, "on", &command))
 			success = false;
 	}
 	if (success && s->task.node_id == s->task.self_id)

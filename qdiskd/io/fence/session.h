@@ -193,6 +193,10 @@ bool fence_agent_has_halves(struct fence_session *s, enum fence_source source, c
 /** Return true if the agent succeeds with "on" only after its device has reported that state. */
 bool fence_agent_awaits_power(struct fence_session *s, enum fence_source source, const char *agent);
 
+/** Return true if an agent that has ended says that its reboot has left the node off. Those of the
+ * fence-agents library succeed nevertheless, so only their output shows it. */
+bool fence_reboot_is_half_done(const struct runner_job *command);
+
 /** Send a success as FENCE_MSG_OUTCOME, before the task has ended. FENCE_FAILED is not sent. */
 void fence_answer_send(const struct fence_session *s, enum fence_outcome outcome);
 

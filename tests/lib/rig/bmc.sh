@@ -21,7 +21,7 @@ chassis() {
 		case "$1 ${2:-}" in
 		"get power") echo "power:$(($(request status "$n" | grep -cvx off)))" ;;
 		"set power")
-			if [ "$3" = 0 ]; then power_off_begin "$n"; else [ "$(request on "$n")" = ok ]; fi || exit 1
+			if [ "$3" = 0 ]; then power_off_begin "$n"; else power_on "$n"; fi || exit 1
 			shift ;;
 		"set "*) shift ;;
 		esac
@@ -36,6 +36,9 @@ power_off_begin() {
 	[ ! -e "$RIG_ST/power-broken" ] || return 1
 	request off "$1" < /dev/null > /dev/null 2>&1 &
 }
+
+# power_on NODE: the BMCs refuse this while the file on-refused exists.
+power_on() { [ ! -e "$RIG_ST/on-refused" ] && [ "$(request on "$1")" = ok ]; }
 
 # bmc_configure DIR NODE ADDRESS COMMAND: write the files that ipmi_sim needs to the directory.
 # COMMAND is the chassis control program.

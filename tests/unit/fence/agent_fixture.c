@@ -21,6 +21,8 @@ static const char agent_script[] =
 	"*do=exit*) code=${args#*do=exit}; exit \"${code%% *}\";;\n"
 	"*do=slow*) sleep 3;;\n"
 	"*do=stay*action=on*) echo 'outlet is locked'; exit 1;;\n"
+	"*reboot=half*action=*) ;;\n"
+	"*reboot=half*) echo 'ERROR: Timed out waiting to power ON' >&2; echo 'Success: Rebooted';;\n"
 	"*do=fail*) echo talk; echo 'no route to bmc'; exit 1;;\n"
 	"*do=hint*) printf \"/usr/sbin/fence_x:5: DeprecationWarning: 'pipes' is deprecated\\n  "
 	"from pipes import quote\\n"

@@ -137,3 +137,22 @@ CASE(node_with_one_supply_is_not_left_off, agents_setup,
      has(notes, "switch it on manually"))
 CASE(repetition_does_not_delay_the_next_method, agents_setup,
      is(is_left_off("do=stay,do=fail", NULL, FENCE_FAILED), false), is(calls_count("action=on"), 1))
+
+/* ---- An agent's own reboot that leaves the node off ---- */
+
+static void no_on_was_sent(void)
+{
+	lacks(calls(), "action=on");
+}
+
+CASE(half_a_reboot_is_completed_after_the_answer, agents_setup,
+     is(is_left_off("reboot=half", no_on_was_sent, FENCE_POWERED_OFF), false), is(pauses, 1),
+     is(calls_count("action=on"), 1))
+CASE(half_a_reboot_that_cannot_be_completed_is_reported, agents_setup,
+     is(is_left_off("do=stay\nreboot=half", no_on_was_sent, FENCE_POWERED_OFF), true),
+     assert_true(calls_count("action=on") >= 2), has(notes, "switch it on manually"))
+CASE(whole_reboot_needs_no_further_request, agents_setup,
+     is(is_left_off("a=1", NULL, FENCE_POWERED_OFF), false),
+     assert_string_equal(calls(), "a=1 nodename=n2 n2/2\n"))
+CASE(half_a_reboot_does_not_return_storage_access, agents_setup,
+     is(is_left_off("san=1\nreboot=half", NULL, FENCE_CUT_OFF), false), no_on_was_sent())

@@ -129,6 +129,20 @@ agent_of_debian_cuts_the_power_over_ipmi() {
 	refute log_contains 1 secret
 }
 
+# No vote waits for this fencing, so the agent reboots by itself. It succeeds although its "on" has failed.
+node_comes_back_although_its_bmc_refuses_the_first_on() {
+	cluster_restore
+	: > "$RIG_ST/on-refused"
+	qdiskd_freeze 2
+	await $((3 * (RIG_MASTER_S + 40))) log_contains 1 "fence n2: the reboot has not switched the node on"
+	await 15 status_is 1 '.fencing | length' 0
+	node_off 2
+	rm "$RIG_ST/on-refused"
+	await 90 node_on 2
+	await 30 log_contains 1 "switch on n2 dev 0.0 agent fence_ipmilan result: success"
+	never_lost_quorum 1 "$since"
+}
+
 # Node 3 is alive but must be fenced. It cannot see its eviction notice, because its path returns a
 # stale copy of the disk. It therefore keeps writing heartbeats after the agent has reported
 # success. qdiskd on node 3 then starts a new incarnation without a reboot, which must not count as
@@ -193,6 +207,7 @@ set_up await $((3 * (RIG_MEMBERSHIP_S + RIG_MASTER_S + RIG_VOTE_EXPIRY_S))) agre
 scenario broken_fence_device_is_reported_before_it_is_needed
 scenario unresponsive_fence_device_is_reported_on_every_node
 scenario agent_of_debian_cuts_the_power_over_ipmi
+scenario_long node_comes_back_although_its_bmc_refuses_the_first_on
 scenario node_resets_itself_after_agent_falsely_reports_success
 scenario fabric_fenced_node_is_unfenced_only_after_reboot
 tap_done
