@@ -51,7 +51,7 @@ LOGMSG(TURN_PASSED, WARNING, NULL,
        "stepping down as master in favor of node %N, because this partition has failed to fence it")
 LOGMSG(TURN_RENEWED, NOTICE, NULL,
        "a fence device answers again: this partition runs the services, so it tries once more "
-       "before it lets node %N fence")
+       "to fence node %N")
 LOGMSG(YIELD_TO_BID, WARNING, NULL,
        "stepping down as master in favor of node %N, which began an election while this node was "
        "silent")

@@ -263,7 +263,8 @@ static void answer_check(struct qd_state *s, uint32_t id, struct qd_actions *out
 
 /* ---- Absent nodes ---- */
 
-/* Return the absent nodes that outage mode waits for, and that may be off. */
+/* Return the absent nodes that outage mode waits for, and that may be off. An unreadable slot may hide
+ * heartbeats, so no answer would count for its node. */
 static qd_mask silent_rivals(const struct qd_state *s, uint64_t now_ms)
 {
 	qd_mask nodes = 0;
@@ -274,7 +275,7 @@ static qd_mask silent_rivals(const struct qd_state *s, uint64_t now_ms)
 	    qd_lowest(s->cs.members) != s->params.node_id)
 		return 0;
 	for_each_node (id, qd_outage_blockers(s))
-		nodes |= peer_of(s, id)->dead ? qd_bit(id) : 0;
+		nodes |= peer_of(s, id)->dead && peer_of(s, id)->readable ? qd_bit(id) : 0;
 	return nodes;
 }
 

@@ -467,7 +467,7 @@ fault_one_way_with_udpu() {
 # shellcheck disable=SC2016	# expanded inside the node
 prepare_read_only_bmc() {
 	program_wrap "$1" ipmitool 'case "$*" in *"power off"*) exit 1 ;; esac'
-	LIMIT_S=210	# after a timeout, the turn passes a minute later
+	LIMIT_S=210	# the turn passes only after the agent's timeout
 }
 fault_read_only_bmc() { fault_cluster_traffic "$1"; }
 

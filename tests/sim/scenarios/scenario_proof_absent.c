@@ -143,3 +143,13 @@ SCENARIO(false_proof_for_one_node_leaves_the_lead_to_the_others)
 	EXPECT(fencings_of(w, 2), "the device has not been believed");
 	EXPECT(!w->node[3].on && w->node[0].on && w->node[2].on, "the majority has not won");
 }
+
+SCENARIO(device_of_a_node_with_an_unreadable_slot_is_not_asked_again_and_again)
+{
+	cluster_start(w, setup_of(3, false, false), 1);
+	w->node[0].blind = 1ull << 2 | 1ull << 3;
+	sim_power_off(w, &w->node[1], "loses power");
+	sim_power_off(w, &w->node[2], "loses power");
+	sim_stage_wait(w, 20000);
+	EXPECT(sim_stage_log_count(w, QD_LOGMSG_POWER_ASKED, 0, 0, 0) <= 2, "too many logins");
+}

@@ -224,8 +224,8 @@ CASE(master_asks_the_fencer_only_while_another_partition_exists, pacemaker_must_
 
 /* The timeout is 20 seconds. */
 CASE(agent_that_the_fencer_has_killed_is_not_awaited, pacemaker_must_fence,
-     heard(QD_NEWS_FAILED, 2, 21000),
-     assert_true(d.engine.probe.progress.has_failed && is_idle_with(0)))
+     heard(QD_NEWS_FAILED, 2, 21000), assert_true(d.engine.probe.progress.has_failed),
+     assert_true(is_idle_with(0)))
 
 TEST(agent_may_outlast_a_request_that_the_fencer_has_given_up, pacemaker_must_fence)
 {
