@@ -136,18 +136,20 @@ static bool may_be_down_on_purpose(const struct qd_peer *m)
 	return !m->slot_read || peer_has_shut_down(m);
 }
 
-/* Return the absent nodes for which only their arrival or the administrator ends the wait. A node that ran
- * last and has crashed has no administrator at hand, and its services must come back. */
+/* Return the absent nodes for which only their arrival or the administrator ends the wait. A node that has
+ * crashed has no administrator at hand, and its services must come back. That holds only if it was quorate
+ * after the other had left, because a peer may have served on without qdiskd or without the disk. */
 static qd_mask spared_without_limit(const struct qd_state *s, const struct qd_input *in,
 				    qd_mask absent)
 {
+	const qd_mask last = s->starting.newest.members;
 	qd_mask nodes = 0;
 
 	if (s->params.startup_fence_delay_ms == QD_NEVER ||
 	    in->fencing.startup == QD_STARTUP_FORBIDS_FENCING)
 		return absent;
-	if (s->starting.crashed && qd_has(s->starting.newest.members, s->params.node_id))
-		return 0;
+	if (s->starting.crashed && qd_has(last, s->params.node_id))
+		absent &= last;
 	for_each_node (id, absent)
 		nodes |= may_be_down_on_purpose(peer_of(s, id)) ? qd_bit(id) : 0;
 	return nodes;

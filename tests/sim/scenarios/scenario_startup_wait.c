@@ -309,3 +309,17 @@ SCENARIO(node_that_crashed_before_its_peer_was_stopped_waits_without_limit)
 	sim_boot(w, &w->node[0]);
 	node_1_waits(w, 3 * DELAY_MS);
 }
+
+/* Node 2 may have served on after the crash, which it could not record without qdiskd. */
+SCENARIO(node_that_crashes_beside_a_stopped_daemon_waits_without_limit)
+{
+	sim_stage(w, setup_of(2));
+	sim_daemon_stop(w, &w->node[1]);
+	AWAIT(!w->node[1].running, 10000);
+	sim_stage_wait(w, 5000);
+	sim_power_off(w, &w->node[0], "crashes");
+	sim_stage_wait(w, 30000);
+	sim_corosync_stop(w, &w->node[1], /* clean */ true);
+	sim_boot(w, &w->node[0]);
+	node_1_waits(w, 3 * DELAY_MS);
+}
