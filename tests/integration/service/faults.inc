@@ -632,6 +632,10 @@ fault_back_end_switch_with_disk() {
 }
 
 # The node and the storage server lose power together, as on one power strip or one hypervisor.
+prepare_power_and_disk() {
+	# A device gives a proof of death only after its first test, which follows a pause.
+	! has_disk || await 180 status_is "$(another_node "$1")" "any(.proves_off[]; . == $1)" true
+}
 fault_power_and_disk() {
 	disk_dies "$(all_nodes)"
 	fault_power "$1"
