@@ -46,8 +46,9 @@ enum {
 enum {
 	QD_DEAD_PATH_TIMEOUT = 1, /* "node-dead": the node was alive, but wrote no heartbeats */
 	QD_DEAD_STORAGE_LOST =
-		2,	      /* "node-dead": likewise, and its services had lost their storage */
-	QD_FENCED_FABRIC = 1, /* "node-fenced", "pacemaker-fenced": it may still have power */
+		2,	/* "node-dead": likewise, and its services had lost their storage */
+	QD_DEAD_DC = 3, /* "node-dead": likewise, and as DC it left Pacemaker without quorum */
+	QD_FENCED_FABRIC = 1,	    /* "node-fenced", "pacemaker-fenced": it may still have power */
 	QD_HEURISTIC_TIMED_OUT = 1, /* "heuristic-down": the last run exceeded its timeout */
 	QD_COROSYNC_STALLED = 1, /* "corosync-lost": corosync is connected, but does not respond */
 };

@@ -180,8 +180,8 @@ LOGMSG(FENCE_DC, NOTICE, NULL,
 LOGMSG(FENCE_BLOCKED, NOTICE, NULL,
        "fence %N: Pacemaker has not begun, perhaps because an action waits for the node's lost "
        "storage, so its corosync is stopped")
-LOGMSG(DC_LACKS_QUORUM, WARNING, NULL,
-       "node %N is Pacemaker's DC and has had no quorum disk vote for %A ms, so Pacemaker has no "
+LOGMSG(DC_LACKS_QUORUM, ERR, "node-dead",
+       "node %N is Pacemaker's DC and has lacked the quorum disk for %A ms, so Pacemaker has no "
        "quorum: stopping its corosync, so that another DC takes over and fences it")
 LOGMSG(FENCE_BY_NOTICE, WARNING, NULL,
        "fence %N: its fence device has reported a false success before, so the node is told to "

@@ -132,6 +132,8 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 		detail.reason = QD_DEAD_PATH_TIMEOUT;
 	else if (msg->id == QD_LOGMSG_STORAGE_TIMEOUT)
 		detail.reason = QD_DEAD_STORAGE_LOST;
+	else if (msg->id == QD_LOGMSG_DC_LACKS_QUORUM)
+		detail.reason = QD_DEAD_DC;
 	else if (msg->id == QD_LOGMSG_FENCE_START)
 		detail.reason = (uint8_t)msg->b;
 	else if (msg->id == QD_LOGMSG_FENCE_FABRIC)
@@ -140,7 +142,7 @@ struct qd_event_detail events_detail(const struct qd_logmsg *msg)
 		detail.reason = QD_COROSYNC_STALLED;
 	if (msg->id == QD_LOGMSG_NODE_DEAD || msg->id == QD_LOGMSG_PATH_TIMEOUT ||
 	    msg->id == QD_LOGMSG_STORAGE_TIMEOUT || msg->id == QD_LOGMSG_IO_IN_FLIGHT ||
-	    msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE)
+	    msg->id == QD_LOGMSG_HEARTBEAT_OVERDUE || msg->id == QD_LOGMSG_DC_LACKS_QUORUM)
 		detail.age_ms = msg->a < UINT32_MAX ? (uint32_t)msg->a : UINT32_MAX;
 	return detail;
 }

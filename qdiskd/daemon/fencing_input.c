@@ -49,16 +49,17 @@ static enum qd_fencer fencer_of(const struct daemon *d)
 								       : QD_FENCER_READY;
 }
 
-static bool peer_device_fails(const struct daemon *d)
+/* A node needs its own reservation key to remove that of a peer. */
+static qd_mask failing_devices(const struct daemon *d)
 {
-	/* A node needs its own reservation key to remove that of a peer. */
-	if (d->fence_monitor.own_key_fails)
-		return true;
+	qd_mask nodes = 0;
+
 	for_each_node (id, d->params.nodes & ~qd_bit(d->params.node_id)) {
-		if (fence_monitor_cannot_fence(&d->fence_monitor, id))
-			return true;
+		if (d->fence_monitor.own_key_fails ||
+		    fence_monitor_cannot_fence(&d->fence_monitor, id))
+			nodes |= qd_bit(id);
 	}
-	return false;
+	return nodes;
 }
 
 static enum status_suspension suspension_of(const struct daemon *d)
@@ -147,6 +148,7 @@ static struct qd_fencing_input input_of(const struct daemon *d)
 		.pacemaker_may_run = pacemaker_may_run(d),
 		.online_at_exit = online_at_exit(&d->pacemaker),
 		.no_hosts = no_hosts(d),
+		.serving = survey->cluster.nodes.serving,
 		.unsurveyed = survey->state == SURVEY_PENDING,
 		.freezes = survey->state == SURVEY_PENDING || survey->cluster.freezes,
 		.plain_services = survey->recovery == CIB_RECOVERY_PLAIN,
@@ -154,7 +156,7 @@ static struct qd_fencing_input input_of(const struct daemon *d)
 			survey->state == SURVEY_RUNNING && !survey->cluster.nodes.online,
 		.may_leave_running = survey->may_leave_running,
 		.guests = survey->guests,
-		.device_fails = peer_device_fails(d),
+		.failing_devices = failing_devices(d),
 	};
 }
 

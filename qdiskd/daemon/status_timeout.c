@@ -27,6 +27,10 @@ static bool awaits_verdict(const struct qd_state *s, uint32_t id)
 
 static enum status_timeout path_timeout(const struct qd_state *s, uint32_t id)
 {
+	/* Only the master knows whether the services wait for that DC. */
+	if (s->role == QD_STATE_MASTER ? s->inquorate_dc.node == id : qd_dc_withholds_quorum(s, id))
+		return STATUS_TIMEOUT_DC;
+
 	/* A master that runs qdisk 1.0.0 ignores the report. */
 	if (qd_storage_timeout_applies(s, id) && !qd_has(s->cs.announced.old, s->master))
 		return STATUS_TIMEOUT_STORAGE;

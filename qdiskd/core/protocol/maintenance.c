@@ -78,7 +78,7 @@ uint32_t fencing_input_flags(const struct qd_input *in)
 	return (in->fencing.pacemaker == QD_PACEMAKER_SUSPENDS ? QD_EXT_SUSPENDS : 0u) |
 	       (in->fencing.fencer == QD_FENCER_STOPPED ? QD_EXT_NO_FENCER : 0u) |
 	       (in->fencing.pacemaker_may_run ? QD_EXT_PACEMAKER : 0u) |
-	       (in->fencing.device_fails ? QD_EXT_DEVICE_FAILS : 0u) |
+	       (in->fencing.failing_devices ? QD_EXT_DEVICE_FAILS : 0u) |
 	       qd_guests_flags(in->fencing.guests);
 }
 

@@ -149,12 +149,14 @@ static bool race_login_take(struct qd_prober *p, uint64_t now_ms)
 	return true;
 }
 
-/* Return the peers for whose fence devices this node waits, in the race, for the network or for
- * another turn. */
+/* Return the peers for whose fence devices this node waits: in the race, before it removes a DC, for the
+ * network or for another turn. */
 static qd_mask awaited_devices(const struct qd_state *s)
 {
 	if (s->outage.race.rivals)
 		return s->outage.race.fence_ms ? 0 : s->outage.race.rivals;
+	if (s->inquorate_dc.first_probe_id)
+		return qd_bit(s->inquorate_dc.node);
 	if (!(s->network_wait.active || s->partition.probes_again) ||
 	    (s->partition.results & QD_EXT_CAN_FENCE))
 		return 0;
@@ -194,8 +196,10 @@ static void race_tick(struct qd_prober *p, const struct qd_state *s, uint64_t no
 		   race_login_take(p, now_ms));
 }
 
-static bool race_found(struct qd_prober *p, const struct qd_race *race, struct qd_probe_finding f)
+static bool race_found(struct qd_prober *p, const struct qd_state *s, struct qd_probe_finding f)
 {
+	const struct qd_race *race = &s->outage.race;
+
 	if (!(f.flags & QD_EXT_CAN_FENCE))
 		return p->race_probe_id == race->first_probe_id;
 	p->race_pause_ms = 0; /* only failed logins can lock an account */
@@ -208,7 +212,7 @@ static bool race_found(struct qd_prober *p, const struct qd_race *race, struct q
 	}
 	p->found.device_answered_id = p->race_probe_id;
 	p->found.device_took_ms = (uint32_t)(f.now_ms - p->race_probe_ms);
-	if (!race->rivals)
+	if (!race->rivals && !s->inquorate_dc.first_probe_id)
 		p->found.results |= QD_EXT_CAN_FENCE;
 	return false;
 }
@@ -231,7 +235,7 @@ bool qd_prober_found(struct qd_prober *p, const struct qd_state *s, struct qd_pr
 	if (f.kind == QD_PROBE_NETWORK)
 		return network_found(p, s, f.flags);
 	if (f.kind == QD_PROBE_RACE)
-		return race_found(p, &s->outage.race, f);
+		return race_found(p, s, f);
 	p->found.results |= f.flags;
 	return true;
 }

@@ -138,6 +138,7 @@ struct remedy remedy_for_timeout(const struct status_snapshot *s, const struct s
 	switch (node->timeout) {
 	case STATUS_TIMEOUT_PATH:
 	case STATUS_TIMEOUT_STORAGE:
+	case STATUS_TIMEOUT_DC:
 		return remedy_of("restore the path of %s to the disk; to gain time, run "
 				 "'qdisk-tool maintenance %s' on %s",
 				 name, duration, where);

@@ -68,6 +68,7 @@ enum status_timeout {
 	STATUS_TIMEOUT_NONE,
 	STATUS_TIMEOUT_PATH,	   /* the node stays without the disk for path_timeout */
 	STATUS_TIMEOUT_STORAGE,	   /* its services stay without their storage too */
+	STATUS_TIMEOUT_DC,	   /* it is the DC, and leaves Pacemaker without quorum */
 	STATUS_TIMEOUT_DAEMON,	   /* its corosync runs, but its qdiskd is silent */
 	STATUS_TIMEOUT_WINDOW,	   /* it has failed, and the maintenance window ends */
 	STATUS_TIMEOUT_SELF_FENCE, /* io_timeout or the watchdog; only for this node */

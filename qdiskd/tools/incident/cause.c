@@ -92,8 +92,8 @@ static struct cause fault_of(const struct incident *i, const struct timeline_eve
 	}
 	if (event_is(e, EVENT_DISK_SPLIT))
 		c.kind = CAUSE_DISK_SPLIT;
-	if (event_is(e, EVENT_NODE_DEAD) && (e->data.detail.reason == QD_DEAD_PATH_TIMEOUT ||
-					     e->data.detail.reason == QD_DEAD_STORAGE_LOST))
+	if (event_is(e, EVENT_NODE_DEAD) && e->data.detail.reason >= QD_DEAD_PATH_TIMEOUT &&
+	    e->data.detail.reason <= QD_DEAD_DC)
 		c.kind = CAUSE_DISK_ACCESS;
 
 	/* Only a running qdiskd that lacks the disk reports the loss of its storage. */

@@ -339,6 +339,17 @@ static void explain_lost_storage(const struct incident *i, qd_mask nodes, char *
 		    TIME(i, incident_event(i, id, EVENT_STORAGE_LOST)->at_ms), NAME(i, id));
 }
 
+static void explain_inquorate_dc(const struct incident *i, qd_mask nodes, char *text)
+{
+	for_each_event (e, i) {
+		if (event_is(e, EVENT_NODE_DEAD) && e->data.detail.reason == QD_DEAD_DC &&
+		    qd_has(nodes, e->data.node))
+			ADD(text,
+			    " %s was Pacemaker's DC, which left Pacemaker without quorum, so %s stopped its corosync at %s.",
+			    NAME(i, e->data.node), NAME(i, e->data.writer), TIME(i, e->at_ms));
+	}
+}
+
 static void explain_condition(const struct incident *i, const struct cause *c, char *text)
 {
 	ADD(text, " %s %s from %s", kinds[c->kind].title, NAMES(i, c->nodes), START(i, c->event));
@@ -346,10 +357,12 @@ static void explain_condition(const struct incident *i, const struct cause *c, c
 		ADD(text, " to %s.", TIME(i, c->end_ms));
 	else
 		ADD(text, "; no end is recorded.");
-	if (c->kind == CAUSE_DISK_ACCESS && lost_network_too(i, c->nodes))
+	if (c->kind != CAUSE_DISK_ACCESS)
+		return;
+	if (lost_network_too(i, c->nodes))
 		ADD(text, " Its cluster network failed too.");
-	if (c->kind == CAUSE_DISK_ACCESS)
-		explain_lost_storage(i, c->nodes, text);
+	explain_lost_storage(i, c->nodes, text);
+	explain_inquorate_dc(i, c->nodes, text);
 }
 
 static void explain_request(const struct incident *i, const struct cause *c, char *text)

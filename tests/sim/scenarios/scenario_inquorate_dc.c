@@ -73,8 +73,49 @@ SCENARIO(dc_without_the_disk_stays_while_the_services_are_only_frozen)
 	EXPECT(!kills(w) && w->node[1].pacemaker.serves, "the DC was removed");
 }
 
-/* Node 2 loses the disk and restarts its daemon, which therefore does not vote. Node 1 is then cut off. Node 3
- * becomes master and quorate, but node 2 is the DC. */
+SCENARIO(dc_that_cannot_be_fenced_stays_until_its_disk_returns)
+{
+	struct sim_setup s = sim_real_setup(4, /* has_cluster_conf */ false);
+	struct sim_node *dc;
+
+	s.devices_in_group_0 = true;
+	dc = two_are_left(w, s);
+	w->devices_return_at = SIM_NEVER;
+	dc->hang_until = w->now + 90000000;
+	sim_stage_wait(w, 100000);
+	EXPECT(!kills(w) && sim_may_serve(w, dc), "the services are not back");
+}
+
+SCENARIO(dc_is_left_to_a_path_timeout_that_is_set)
+{
+	struct sim_node *dc = two_are_left(w, sim_real_setup(4, /* has_cluster_conf */ false));
+
+	w->node[1].d.engine.state.params.storage_timeout_ms = 0;
+	dc->hang_until = SIM_NEVER;
+	sim_stage_wait(w, 90000);
+	EXPECT(!sim_pacemaker_has_quorum(dc), "the DC has kept its quorum");
+	EXPECT(!kills(w), "the DC was removed");
+}
+
+/* With cluster.conf, a majority of three has no vote without the disk. */
+SCENARIO(dc_that_serves_is_not_reset_for_a_lost_node_that_ran_nothing)
+{
+	struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ true);
+
+	s.freezes = s.notifies = true;
+	sim_real_stage(w, s);
+	for (uint32_t i = 0; i < s.nodes; i++)
+		w->node[i].pacemaker.serves = i == 0;
+	w->node[0].hang_until = SIM_NEVER;
+	sim_stage_wait(w, 20000);
+	sim_power_off(w, &w->node[2], "loses power");
+	sim_stage_wait(w, 100000);
+	EXPECT(!sim_pacemaker_has_quorum(&w->node[1]), "the DC has kept its quorum");
+	EXPECT(!kills(w) && w->node[0].pacemaker.serves, "the services have stopped");
+}
+
+/* Node 2 loses the disk and restarts its daemon, which therefore does not vote. Node 1, which serves, is then
+ * cut off. Node 3 becomes master and quorate, but node 2 is the DC. */
 SCENARIO(dc_without_the_disk_does_not_block_a_takeover)
 {
 	for (uint32_t freezes = 0; freezes < 2; freezes++) {
@@ -82,6 +123,8 @@ SCENARIO(dc_without_the_disk_does_not_block_a_takeover)
 
 		s.freezes = s.notifies = freezes;
 		sim_real_stage(w, s);
+		for (uint32_t i = 0; i < s.nodes; i++)
+			w->node[i].pacemaker.serves = i == 0;
 		w->node[1].hang_until = SIM_NEVER;
 		sim_daemon_kill(w, &w->node[1]);
 		sim_daemon_start(w, &w->node[1]);

@@ -435,7 +435,7 @@ TEST(devices_are_tested_when_they_change_and_when_a_node_comes_online, setup)
 }
 
 CASE(failing_device_is_published, setup, d.fence_monitor.problem[1][0] = 'x', (void)pass(1),
-     assert_true(d.engine.fencing.device_fails))
+     assert_true(d.engine.fencing.failing_devices))
 
 static enum qd_fencer fencer_with(struct survey survey)
 {

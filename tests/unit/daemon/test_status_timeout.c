@@ -44,6 +44,11 @@ CASE(lost_storage_threatens_a_peer_unless_the_master_is_old, setup, state.storag
      state.params.path_timeout_ms = UINT64_MAX, EXPECT(2, NONE),
      state.params.storage_timeout_ms = 150000, EXPECT(2, STORAGE), state.master = 3,
      state.cs.announced.old = qd_bit(3), EXPECT(2, NONE))
+CASE(dc_without_quorum_is_threatened_unless_the_master_spares_it, setup,
+     state.params.storage_timeout_ms = 150000,
+     state.means = ((struct qd_fence_means){ .dc = 2, .lacks_quorum = true, .needs_quorum = true }),
+     state.role = QD_STATE_RUN, EXPECT(2, DC), state.role = QD_STATE_MASTER, EXPECT(2, PATH),
+     state.inquorate_dc.node = 2, EXPECT(2, DC))
 CASE(only_the_fencing_of_the_current_incarnation_ends_the_threat, setup, peer.fenced = true,
      peer.fenced_incarnation = INCARNATION - 1, EXPECT(2, PATH),
      peer.fenced_incarnation = INCARNATION, EXPECT(2, NONE))

@@ -491,6 +491,16 @@ TEST(path_timeout_is_explained_from_the_record_of_the_master, pair)
 	has(text, "fenced, though perhaps not powered off,");
 }
 
+TEST(removal_of_a_dc_without_the_disk_is_explained, pair)
+{
+	heartbeats_until(100, 2);
+	*put(137, 1, "node-dead", 2) =
+		(struct qd_event_detail){ .reason = QD_DEAD_DC, .age_ms = 37000 };
+	assert_causes(1, "disk-access");
+	has(text, "n2 was Pacemaker's DC");
+	has(text, "n1 stopped its corosync at 22:15:37");
+}
+
 TEST(lost_storage_explains_the_silence_of_a_member, pair)
 {
 	heartbeats_until(100, 2);

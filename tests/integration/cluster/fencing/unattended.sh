@@ -81,9 +81,12 @@ dc_that_loses_the_disk_is_replaced_while_other_nodes_are_down() {
 	dc=$(dc_of 1)
 	lun_path "$dc" err
 	await 60 lacks_quorum $((3 - dc))
+	await 30 status_is $((3 - dc)) 'any(.problems[]; .text | contains("after 30 seconds"))' true
 	await 120 has_died "$dc"
 	await 60 service_has_started $((3 - dc))
-	log_contains $((3 - dc)) "is Pacemaker's DC and has had no quorum disk vote"
+	log_contains $((3 - dc)) "is Pacemaker's DC and has lacked the quorum disk"
+	tool $((3 - dc)) why || :
+	tr -s '\n ' ' ' < "$RIG_ST/output" | grep -q "n$dc was Pacemaker's DC, which left Pacemaker without quorum"
 	power_requests_are "n$dc"
 }
 
