@@ -87,6 +87,17 @@ TEST(old_news_of_a_clean_exit_does_not_release_the_vote, fencing_has_begun)
 	is(m.s.vote.reason, QD_REASON_FENCE_FIRST);
 }
 
+TEST(no_request_follows_failed_methods_if_the_node_has_merged_again, fencing_has_begun)
+{
+	m.in.fencing.means.asks_pacemaker = true;
+	m.following |= qd_bit(3);
+	membership_changes(m.in.cs.ring.seq + 1, 7);
+	cycles(2);
+	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED);
+	cycles(2);
+	is(m.orders[QD_TASK_REQUEST], 0);
+}
+
 TEST(new_turn_does_not_inherit_the_pause_between_attempts, fencing_has_begun)
 {
 	fencing_ends(3, PEER_INCARNATION(3), QD_FENCE_FAILED);
