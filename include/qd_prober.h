@@ -42,6 +42,7 @@ struct qd_prober {
 
 	bool needs_query;     /* the device has failed its last test, so a ping does not count */
 	bool device_outdated; /* the device's answer is older than a loss of carrier */
+	bool had_turn;	      /* qd_partition.had_turn at the previous tick */
 	uint64_t login_allowed_ms[QD_PROBE_LOGINS_MAX]; /* when each login may be used again */
 
 	uint32_t repeat_id; /* the qd_partition.repeat_id for which the network was probed last */

@@ -3,6 +3,10 @@
  * describes the turns. */
 #include "internal.h"
 
+/* A device that has answered before the turn counts as lacking if it misses this many probes afterward. One
+ * that only refuses to switch answers again at once, and so earns no further turn. */
+#define SILENT_PROBES 2u
+
 /* Return true if this partition has had its turn, or has seen that of another one pass. */
 static bool awaits_turn(const struct qd_state *s, uint64_t now_ms)
 {
@@ -20,8 +24,12 @@ static void probes_repeat(struct qd_state *s, uint64_t now_ms)
 
 	p->probes_again = awaits_turn(s, now_ms) && !qd_has(s->cs.members, p->probe_target) &&
 			  !daemon_is_fencing(s) && !(p->results & QD_EXT_CAN_FENCE);
+	if (!p->probes_again)
+		p->unanswered_probes = 0;
 	if (!p->probes_again || now_ms < p->next_probe_ms)
 		return;
+	if (p->unanswered_probes++ >= SILENT_PROBES)
+		p->lacked |= QD_EXT_CAN_FENCE;
 	p->next_probe_ms = now_ms + QD_PROBE_PERIOD_MS;
 	s->outage.probe_id++;
 }

@@ -845,3 +845,24 @@ SCENARIO(side_that_serves_wins_when_the_devices_of_both_sides_return)
 		EXPECT(sim_may_serve(w, host), "the other side has not been fenced");
 	}
 }
+
+/* Node 1 has passed its probe, and loses the devices before its turn. The services are out of reach. */
+SCENARIO(used_turn_comes_back_if_the_device_fell_silent_after_its_probe)
+{
+	switched_cluster_start(w, 2, /* freezes */ true);
+	for (uint32_t i = 0; i < 2; i++) {
+		w->node[i].pacemaker.device_works = false;
+		w->node[i].pacemaker.network = QD_EXT_GATEWAY_SILENT;
+	}
+	w->node[1].pacemaker.serves = true;
+	w->node[1].group = 1;
+	sim_totem_change(w, /* clean */ false);
+	AWAIT(fences(&w->node[0]), STEP_US);
+	w->node[0].group = 2;
+	sim_stage_wait(w, 120000);
+	EXPECT(sim_master(w) == &w->node[1], "quorum has not returned to the services");
+	w->node[0].group = 0;
+	w->node[0].pacemaker.device_works = true;
+	sim_stage_wait(w, 120000);
+	EXPECT(!w->node[1].on, "the unreachable services were not taken over");
+}
