@@ -25,7 +25,11 @@ static bool services_wait(const struct qd_state *s, uint32_t id, const struct qd
 		return false;
 	if (qd_has(in->fencing.serving, id))
 		return freezes && (s->unclean & in->fencing.serving);
-	return !freezes || s->unclean;
+	if (!freezes || s->unclean || !in->fencing.serving)
+		return true;
+
+	/* A fencing before the vote leaves no node unclean. */
+	return s->fenced.ms > peer_of(s, id)->last_heartbeat_ms;
 }
 
 /* Return true if the other members may fence the node, and would be quorate without it. */

@@ -118,10 +118,11 @@ SCENARIO(dc_that_serves_is_not_reset_for_a_lost_node_that_ran_nothing)
  * cut off. Node 3 becomes master and quorate, but node 2 is the DC. */
 SCENARIO(dc_without_the_disk_does_not_block_a_takeover)
 {
-	for (uint32_t freezes = 0; freezes < 2; freezes++) {
+	for (uint32_t kind = 0; kind < 3; kind++) {
 		struct sim_setup s = sim_real_setup(3, /* has_cluster_conf */ false);
 
-		s.freezes = s.notifies = freezes;
+		s.freezes = kind > 0;
+		s.notifies = kind > 1;
 		sim_real_stage(w, s);
 		for (uint32_t i = 0; i < s.nodes; i++)
 			w->node[i].pacemaker.serves = i == 0;
