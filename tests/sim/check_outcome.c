@@ -111,13 +111,20 @@ static bool serves_clients(const struct sim_world *w, const struct sim_node *n)
 	return !w->setup.gateway_in_group_0 || sim_reaches_room(w, n, w->setup.second_room.gateway);
 }
 
+/* A DC without quorum does not stop services that are frozen. */
+static bool has_taken_over(const struct sim_world *w, const struct sim_node *n)
+{
+	return sim_may_serve(w, n) || (n->pacemaker.serves && n->co.reported_quorate &&
+				       !sim_unclean_nodes(n) && has_membership(w, n));
+}
+
 /* Return a node whose partition could take over while the services are out of reach, or NULL. */
 static const struct sim_node *waiting_node(const struct sim_world *w)
 {
 	const struct sim_node *found = NULL;
 
 	for (uint32_t i = 0; i < w->setup.nodes; i++) {
-		if (sim_may_serve(w, &w->node[i]) || serves_clients(w, &w->node[i]))
+		if (has_taken_over(w, &w->node[i]) || serves_clients(w, &w->node[i]))
 			return NULL;
 		if (!found && could_take_over(w, &w->node[i]))
 			found = &w->node[i];
