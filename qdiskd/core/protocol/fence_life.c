@@ -112,8 +112,9 @@ bool boot_explains(const struct qd_peer *m, const struct qd_fence_report *report
 	if (!m->boot_ms)
 		return false;
 	if (!report->began_after_ms)
-		return m->boot_ms + OPERATION_MAX_MS > report->heard_ms;
-	return m->boot_ms + JUST_BOOTED_MS + m->block.ext.interval_ms > report->began_after_ms;
+		return m->boot_ms + OPERATION_MAX_MS > (int64_t)report->heard_ms;
+	return m->boot_ms + JUST_BOOTED_MS + m->block.ext.interval_ms >
+	       (int64_t)report->began_after_ms;
 }
 
 bool confirmation_stands(const struct qd_peer *m)

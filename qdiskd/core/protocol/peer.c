@@ -201,7 +201,7 @@ static void incarnation_date(struct qd_peer *m, const struct qd_block *b, uint64
 {
 	m->incarnation_ms = now_ms;
 	if (uptime_ms(b) != UINT64_MAX)
-		m->boot_ms = uptime_ms(b) < now_ms ? now_ms - uptime_ms(b) : 0;
+		m->boot_ms = (int64_t)now_ms - (int64_t)uptime_ms(b);
 }
 
 /* Process a valid block that the peer wrote itself. */

@@ -213,6 +213,13 @@ CASE(host_that_has_booted_some_seconds_before_the_operation_is_reset, as_master,
      cycles(7 * SECOND), news.report.began_after_ms = m.tick_ms, cycle(), success_is_heard(),
      cycles(2), assert_true(m.eviction.reported_fenced))
 
+TEST(boot_of_a_peer_just_before_this_machine_explains_an_early_success, as_master)
+{
+	peer(3)->ext.heartbeat_seq = (m.tick_ms + 10000) / INTERVAL;
+	boots();
+	assert_true(boot_explains(peer_state(3), &(struct qd_fence_report){ .heard_ms = 20000 }));
+}
+
 /* This node has had no disk while the peer booted and restarted its qdiskd. */
 TEST(survivor_that_may_have_booted_unseen_is_spared, as_master)
 {
