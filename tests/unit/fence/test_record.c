@@ -64,7 +64,7 @@ static void fences(const char *situation)
 	ends(QD_FENCE_SUCCESS);
 }
 
-/* The runner stays, and goes on tracking the helpers that it has released. */
+/* The runner stays, and keeps tracking the helpers that it has released. */
 static void daemon_restarts(void)
 {
 	const struct fence old = fence;

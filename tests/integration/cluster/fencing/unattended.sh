@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: BSD-3-Clause
-# unattended.sh: faults after which the service must go on without an administrator, without a wait for a
+# unattended.sh: faults after which the service must recover without an administrator, without a wait for a
 # node that is dead, and without the reset of a node that serves. healthy.inc describes the clusters.
 #
 # Environment: ONLY  run only the scenarios whose names match this pattern
