@@ -62,6 +62,7 @@ static void places_create(void)
 	exist = true;
 }
 
+/* Each test calls this itself, because cmocka takes a skip in a fixture for a failure. */
 static void setup(void)
 {
 	if (!test_is_privileged())
@@ -114,23 +115,23 @@ static void answers_until_the_port_dies(const char *interface, const char *gatew
 	run(NODE, "ip neighbor show %s | grep -q lladdr", gateway);
 }
 
-CASE(ipv4_gateway_answers_until_the_port_dies, setup,
+CASE(ipv4_gateway_answers_until_the_port_dies, NULL, setup(),
      answers_until_the_port_dies("cable", "192.0.2.254"))
-CASE(ipv6_gateway_answers_until_the_port_dies, setup,
+CASE(ipv6_gateway_answers_until_the_port_dies, NULL, setup(),
      answers_until_the_port_dies("cable", "2001:db8::fe"))
-CASE(link_local_gateway_answers_until_the_port_dies, setup,
+CASE(link_local_gateway_answers_until_the_port_dies, NULL, setup(),
      answers_until_the_port_dies("cable", "fe80::12:3456"))
 
 #define BRIDGE	"ip link add upper type bridge; ip link set cable master upper"
 #define MACVLAN "ip link add upper link cable type macvlan"
 
-CASE(ipv4_gateway_answers_through_a_bridge, setup, stack(BRIDGE), route("upper", "192.0.2.254"),
-     finds(ANSWERS))
-CASE(ipv6_gateway_answers_through_a_bridge, setup, stack(BRIDGE), route("upper", "fe80::12:3456"),
-     finds(ANSWERS))
-CASE(gateway_answers_an_interface_with_a_hardware_address_of_its_own, setup, stack(MACVLAN),
+CASE(ipv4_gateway_answers_through_a_bridge, NULL, setup(), stack(BRIDGE),
      route("upper", "192.0.2.254"), finds(ANSWERS))
-CASE(gateway_answers_although_the_ping_ends_at_once, setup, route("cable", "192.0.2.254"),
+CASE(ipv6_gateway_answers_through_a_bridge, NULL, setup(), stack(BRIDGE),
+     route("upper", "fe80::12:3456"), finds(ANSWERS))
+CASE(gateway_answers_an_interface_with_a_hardware_address_of_its_own, NULL, setup(), stack(MACVLAN),
+     route("upper", "192.0.2.254"), finds(ANSWERS))
+CASE(gateway_answers_although_the_ping_ends_at_once, NULL, setup(), route("cable", "192.0.2.254"),
      file("ping", 0755, "#!/bin/sh\nexit 1\n"), finds(ANSWERS))
 
 /* Ask for an absent host, while the kernel resolves a present one. */
@@ -145,16 +146,17 @@ static void other_host_does_not_count(const char *absent, const char *present)
 	neighbor_close(&n);
 }
 
-CASE(reply_of_another_ipv4_host_does_not_count, setup,
+CASE(reply_of_another_ipv4_host_does_not_count, NULL, setup(),
      other_host_does_not_count("192.0.2.253", "192.0.2.254"))
-CASE(reply_of_another_ipv6_host_does_not_count, setup,
+CASE(reply_of_another_ipv6_host_does_not_count, NULL, setup(),
      other_host_does_not_count("2001:db8::fd", "2001:db8::fe"))
 
 /* The node still receives, but the gateway does not hear its requests. */
-TEST(request_from_the_gateway_does_not_count, setup)
+TEST(request_from_the_gateway_does_not_count)
 {
 	struct neighbor n;
 
+	setup();
 	route("cable", "192.0.2.254");
 	run(SWITCH, "ip link set to-gateway type bridge_slave bcast_flood off");
 	is(neighbor_open(&n, "192.0.2.254", "cable"), 0);
@@ -164,12 +166,13 @@ TEST(request_from_the_gateway_does_not_count, setup)
 }
 
 /* Each request makes the gateway reply once. */
-TEST(requests_are_rationed, setup)
+TEST(requests_are_rationed)
 {
 	const uint64_t began_ms = clock_now_ms();
 	struct neighbor n;
 	unsigned replies = 0;
 
+	setup();
 	route("cable", "192.0.2.254");
 	is(neighbor_open(&n, "192.0.2.254", "cable"), 0);
 	while (replies < 4 && clock_now_ms() < began_ms + WAIT_LIMIT_MS)
