@@ -5,7 +5,8 @@
  * update of a node attribute ends that wait. Each node makes one, because the members gain quorum one
  * after the other, and only an update that follows the DC's has an effect.
  *
- * The update also makes a controller that has given up its fencing try again, which a renewed turn needs. */
+ * A renewed turn needs the update too: after stonith-max-attempts failures, the controller requests no more
+ * fencing until something changes. */
 #include "pacemaker_wake.h"
 
 #include <syslog.h>

@@ -48,7 +48,7 @@ static uint32_t limit_ms(const struct qd_pacemaker_facts *facts)
 
 /* Return true if no agent was fencing any of these nodes when the fencer last answered.
  *
- * The fencer kills an agent at its timeout, and gives up a request at 1.2 times that. If the request has
+ * The fencer kills an agent at its timeout. The whole request fails at 1.2 times that. If the request has
  * queued behind another use of the device, its agent may still run then. After a failure that comes nearly
  * so late, the answer therefore proves nothing for as long as an operation may take. */
 static bool agents_are_idle(const struct qd_state *s, const struct qd_pacemaker_facts *facts,

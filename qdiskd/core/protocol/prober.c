@@ -128,7 +128,7 @@ static void ranking_tick(struct qd_prober *p, const struct qd_state *s,
 	if (s->partition.repeat_id != p->repeat_id && !p->task[QD_PROBE_NETWORK].running)
 		network_probe_start(p, s, /* repeats */ true);
 
-	/* The device may have fallen silent since it answered, which would explain the failed turn. */
+	/* The device may have stopped answering since the last probe, which would explain the failed turn. */
 	if (s->partition.had_turn && !p->had_turn)
 		p->found.results &= ~(uint32_t)QD_EXT_CAN_FENCE;
 	p->had_turn = s->partition.had_turn;
